@@ -18,7 +18,8 @@ import { connectAcme } from './certificates/acme/client.ts';
 import { Orderer } from './certificates/acme/orderer.ts';
 import { CertificateKeeper } from './certificates/keeper.ts';
 import { ControlApi } from './control/control_api.ts';
-import { Mover, type MoverDependencies } from './data_moves/mover.ts';
+import type { MoveDependencies } from './data_moves/attempt.ts';
+import { MoveDriver } from './data_moves/driver.ts';
 import { Dispatcher } from './dispatcher/dispatcher.ts';
 import { FigureCollector } from './figures/collector.ts';
 import { forecast } from './forecast/forecast.ts';
@@ -59,7 +60,7 @@ export interface PartsDependencies {
   readonly identity?: () => Identity;
   readonly probe: MembershipServiceDependencies['probe'];
   /** Reaches the nodes of a move; absent: no move is carried out. */
-  readonly moveSteps?: MoverDependencies['steps'] | undefined;
+  readonly moveSteps?: MoveDependencies['steps'] | undefined;
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
   /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */
@@ -134,8 +135,13 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new CertificateKeeper(loop('certificates')),
     new Orderer({ ...loop('acme'), connect: (settings, signal) => connectAcme(clock, settings, signal) }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
-    new OperationRunner({ ...loop('operations'), progress, drivers: {} }),
-    ...(moveSteps === undefined ? [] : [new Mover({ ...loop('data-moves'), volumes, steps: moveSteps })]),
+    new OperationRunner({
+      ...loop('operations'),
+      progress,
+      drivers: {
+        ...(moveSteps && { move: new MoveDriver({ ...loop('data-moves'), volumes, steps: moveSteps }) }),
+      },
+    }),
   ];
   return { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops };
 }

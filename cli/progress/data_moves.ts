@@ -1,5 +1,6 @@
 // Follows moves of volumes until their services run again, and words their progress and results.
-import { humanDuration, humanSize } from '../../shared/formats/units.ts';
+import { type MoveStand, phaseText } from '../../shared/api/move_text.ts';
+import { shortId } from '../../shared/formats/units.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { printable } from '../format/cells.ts';
@@ -10,18 +11,15 @@ const FIGURES = { leastMs: 1_000, mostMs: 60_000, share: 0.2 };
 /** Enough to pull an image and to pass a health check. */
 const START_MS = 300_000;
 
-export interface DataMove {
+export interface DataMove extends MoveStand {
   readonly ID: string;
   readonly Names: readonly string[];
   readonly From: string;
-  readonly To: string;
-  readonly Phase: string;
   readonly Error: string;
   readonly SetAside: readonly string[];
   readonly Starting: readonly string[];
-  readonly Bytes: number;
-  readonly TotalBytes: number;
-  readonly BytesPerSecond: number;
+  /** A daemon of 1.1.0 leaves it out. */
+  readonly WaitsFor?: string;
 }
 
 export interface DataMoves {
@@ -30,20 +28,13 @@ export interface DataMoves {
 }
 
 export function moveText(move: DataMove): string {
-  switch (move.Phase) {
-    case 'copying':
-      return move.Error === '' ? `copying to ${move.To}${figures(move)}` : `will try again: ${move.Error}`;
-    case 'stopping':
-      return 'stopping its services';
-    case 'syncing':
-      return `copying the rest${figures(move)}`;
-    case 'switching':
-      return 'changing the home';
-    case 'done':
-      return move.Starting.length === 0 ? `moved to ${move.To}` : `starting ${move.Starting.join(', ')}`;
-    default:
-      return move.Phase;
+  if (move.WaitsFor) {
+    return `waiting for operation ${shortId(move.WaitsFor)}`;
   }
+  if (move.Phase === 'done') {
+    return move.Starting.length === 0 ? `moved to ${move.To}` : `starting ${move.Starting.join(', ')}`;
+  }
+  return move.Phase === 'copying' && move.Error !== '' ? `will try again: ${move.Error}` : phaseText(move);
 }
 
 /** @returns the moves as they ended; undefined after Ctrl-C */
@@ -100,16 +91,4 @@ export function reportMoves({ stdout }: Context, moves: readonly DataMove[]): re
     }
   }
   return problems.map(printable);
-}
-
-function figures({ Bytes, TotalBytes, BytesPerSecond }: DataMove): string {
-  if (BytesPerSecond === 0) {
-    return '';
-  }
-  const rate = `${humanSize(BytesPerSecond)}/s`;
-  if (TotalBytes <= Bytes) {
-    return `, ${humanSize(Bytes)}, ${rate}`;
-  }
-  const left = humanDuration(((TotalBytes - Bytes) * 1_000) / BytesPerSecond).toLowerCase();
-  return `, ${humanSize(Bytes)} of ${humanSize(TotalBytes)}, ${rate}, ${left} left`;
 }

@@ -4,13 +4,12 @@ import { hasFeature } from '../../shared/model/features.ts';
 import type { ImagePin, KeptImage } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
-import { isOver } from '../../shared/model/volumes/data_move.ts';
 import { unsavedText } from '../../shared/model/volumes/backup.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
 import { localHomes, methodOf } from './status/backups.ts';
 import { expectedAt } from '../homes/marks.ts';
-import { moveRecords } from '../operations/move_records.ts';
+import { unsettledMoves } from '../operations/move_records.ts';
 import { type CopyRecord, usersOn } from '../homes/records.ts';
 import { hostText } from '../advice/words/waits.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
@@ -121,9 +120,10 @@ function obstacleOf(view: ReadView, home: CopyRecord): string {
   return home.copy.trouble === undefined ? '' : unsavedText(home.copy.trouble);
 }
 
-/** The node refuses to save a volume until it has learned that the move is over. */
+/** The node refuses to save a volume until it has learned that the move is over. A move that waits has not reached it. */
 function isMoving(view: ReadView, { spec, copy }: CopyRecord): boolean {
-  return moveRecords(view).some(
-    ({ move }) => move.names.includes(spec.name) && (!isOver(move) || move.untidy.includes(copy.nodeId)),
+  return unsettledMoves(view).some(
+    ({ state, untidy, move }) =>
+      state !== 'waiting' && move.names.includes(spec.name) && untidy.includes(copy.nodeId),
   );
 }

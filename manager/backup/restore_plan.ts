@@ -19,7 +19,7 @@ import { isSingle } from '../homes/claims.ts';
 import { lastBackupOf } from '../homes/last_backup.ts';
 import { lineageOf } from '../homes/marks.ts';
 import { constraintProblem } from '../data_moves/plan/move_plan.ts';
-import { activeMoveOf } from '../operations/move_records.ts';
+import { hasRunningMove } from '../operations/move_records.ts';
 import { changeHome } from '../homes/change_home.ts';
 import { stopUsers } from '../homes/release.ts';
 import { nextTask } from '../homes/next_task.ts';
@@ -114,7 +114,7 @@ function checkUnchanged(view: ReadView, { name, from, wasLost }: RestoredData, s
   const unused = `so the restored copy on ${site.hostname} is not used`;
   const isUnchanged =
     homes.length === 0 || (from === '' ? homes.every((id) => id === site.nodeId) : homes.includes(from));
-  if (!isUnchanged || activeMoveOf(view, name) !== undefined || view.get('node', site.nodeId) === undefined) {
+  if (!isUnchanged || hasRunningMove(view, name) || view.get('node', site.nodeId) === undefined) {
     const message = `the home of ${dataText(name)} has changed meanwhile, ${unused}: try again`;
     throw new SkeinError('conflict', 'home-changed', message);
   }
@@ -281,7 +281,7 @@ function areStopping(view: ReadView, names: readonly string[], { nodeId }: Site)
 }
 
 function useObstacle(view: ReadView, names: readonly string[], site: Site): string {
-  if (names.some((name) => activeMoveOf(view, name) !== undefined)) {
+  if (names.some((name) => hasRunningMove(view, name))) {
     return 'it is being moved: wait until the move has ended';
   }
   const isOtherHome = (name: string) => {

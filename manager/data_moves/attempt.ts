@@ -1,19 +1,27 @@
-// Takes one move from its stored phase to its end, or to the first error. Every write checks that the move still belongs to
-// this attempt. The source is the only home until the last write.
+// Takes one move from its stored phase to its end, or to the first error. The source is the only home until the last write.
+import { phaseText } from '../../shared/api/move_text.ts';
 import { poll } from '../../shared/async/poll.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { type DataMove, holdsTasks, isOver } from '../../shared/model/volumes/data_move.ts';
+import {
+  bytesPerSecond,
+  type DataMove,
+  holdsTasks,
+  type MoveProgress,
+  type MoveWork,
+} from '../../shared/model/volumes/data_move.ts';
 import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
-import { boundPaths, cargoOf, moveProblem, stopProblem } from './plan/move_plan.ts';
-import type { MoveRecord } from '../operations/move_records.ts';
 import { changeHome } from '../homes/change_home.ts';
+import { usersOn } from '../homes/records.ts';
 import { stopUsers } from '../homes/release.ts';
 import { noteLineage } from '../homes/spares.ts';
-import { usersOn } from '../homes/records.ts';
+import type { Attempt } from '../operations/attempt.ts';
+import { asDataMove, type Move } from '../operations/move_rows.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { boundPaths, cargoOf, moveProblem, stopProblem } from './plan/move_plan.ts';
 
 /** Enough for a reboot. The services are not held meanwhile. */
 const NODE_WAIT_MS = 300_000;
@@ -23,53 +31,53 @@ const LOOK_MS = 50;
 /** After a longer pass, another one runs beside the writers, so that less is left for the stop. */
 const SHORT_PASS_MS = 30_000;
 const MAX_LIVE_PASSES = 3;
+/** New figures come after a second at first, and later after this share of the pass so far. A pipe gets a line for each. */
+const FIGURES = { leastMs: 1_000, mostMs: 10_000, share: 0.2 };
+const NO_PROGRESS: MoveProgress = { bytes: 0, totalBytes: 0, elapsedMs: 0 };
 
-export interface AttemptDependencies {
+export interface MoveDependencies {
   readonly store: Store;
   readonly clock: Clock;
+  readonly log: Logger;
   readonly volumes: VolumePlaces;
   readonly steps: (id: Id, move: DataMove, signal: AbortSignal) => MoveSteps;
 }
 
-export class Attempt {
-  private readonly dependencies: AttemptDependencies;
-  private readonly id: Id;
-  private readonly signal: AbortSignal;
-  private move: DataMove;
+export class MoveAttempt {
+  private readonly dependencies: MoveDependencies;
+  private readonly attempt: Attempt<Move>;
 
-  constructor(dependencies: AttemptDependencies, { id, move }: MoveRecord, signal: AbortSignal) {
+  constructor(dependencies: MoveDependencies, attempt: Attempt<Move>) {
     this.dependencies = dependencies;
-    this.id = id;
-    this.move = move;
-    this.signal = signal;
+    this.attempt = attempt;
+  }
+
+  private get move(): MoveWork {
+    return this.attempt.operation.move;
   }
 
   async run(): Promise<void> {
+    const { names, from, to } = this.move;
     await this.awaitNodes();
     if (this.move.phase !== 'switching') {
       await this.copy();
     }
     const setAside = await this.steps().install();
     await this.steps().confirm(this.move.since);
-    await this.write({ phase: 'done', setAside }, (tx) => {
-      for (const name of this.move.names) {
-        changeHome({ tx, places: this.dependencies.volumes }, name, this.move.from.nodeId, this.move.to);
-        noteLineage(tx, name, this.move.from, this.move.to);
+    this.attempt.show([{ name: names.join(', '), state: 'done', text: `copied to ${to.hostname}` }]);
+    await this.attempt.write((operation, tx) => {
+      refuse(moveProblem(tx, operation.move));
+      for (const name of names) {
+        changeHome({ tx, places: this.dependencies.volumes }, name, from.nodeId, to);
+        noteLineage(tx, name, from, to);
       }
+      return { ...operation, state: 'done', error: '', move: { ...operation.move, setAside } };
     });
   }
 
-  /** The stored move; undefined if it has ended or another attempt has taken it. */
-  record(view: ReadView): MoveRecord | undefined {
-    const stored = view.get('volume', this.id);
-    return stored?.move?.round === this.move.round && !isOver(stored.move)
-      ? { ...stored, move: stored.move }
-      : undefined;
-  }
-
   private async copy(): Promise<void> {
-    const { names, from, round } = this.move;
-    await this.write({ round: round + 1, error: '' });
+    const { names, from } = this.move;
+    await this.write({});
     const offer = await this.steps().offer();
     await this.steps().accept(offer, boundPaths(cargoOf(this.dependencies.store.view, names, from.nodeId)));
     if (this.move.phase === 'copying') {
@@ -80,7 +88,8 @@ export class Attempt {
     for (const name of offer.shipped) {
       await this.steps().copy({ name, since: 0, isFinal: true, isReceipt: true }, () => undefined);
     }
-    await this.write({ phase: 'switching', since: await this.pass(true, 0) });
+    const since = await this.pass(true, 0);
+    await this.write({ phase: 'switching', since, sealedRound: this.attempt.operation.round });
   }
 
   private async copyBesideWriters(totalBytes: number): Promise<void> {
@@ -97,6 +106,7 @@ export class Attempt {
   /** @returns the time up to which the target has all changes */
   private async pass(isFinal: boolean, totalBytes: number): Promise<number> {
     const { clock, volumes } = this.dependencies;
+    const { id } = this.attempt.operation;
     const { names, since: before } = this.move;
     const mark = await this.steps().mark(isFinal);
     if (before === 0) {
@@ -104,9 +114,16 @@ export class Attempt {
     }
     const began = clock.monotonic();
     let bytes = 0;
+    let showAtMs = FIGURES.leastMs;
     const count = (more: number) => {
       bytes += more;
-      volumes.progress.set(this.id, { bytes, totalBytes, elapsedMs: Math.round(clock.monotonic() - began) });
+      const elapsedMs = Math.round(clock.monotonic() - began);
+      const progress = { bytes, totalBytes, elapsedMs };
+      volumes.progress.set(id, progress);
+      if (elapsedMs >= showAtMs) {
+        showAtMs = elapsedMs + Math.min(FIGURES.mostMs, Math.max(FIGURES.leastMs, elapsedMs * FIGURES.share));
+        this.show(progress);
+      }
     };
     let isWhole = true;
     for (const name of names) {
@@ -115,7 +132,7 @@ export class Attempt {
       }
     }
     await this.steps().flush(isFinal);
-    volumes.progress.delete(this.id);
+    volumes.progress.delete(id);
     return isWhole ? mark : this.move.since;
   }
 
@@ -148,7 +165,7 @@ export class Attempt {
   /** A stopped group never waits for a node that is down. */
   private async until(limitMs: number, obstacle: (view: ReadView) => string | undefined): Promise<void> {
     const { clock, store } = this.dependencies;
-    await poll({ clock, everyMs: LOOK_MS, limitMs, signal: this.signal }, () => {
+    await poll({ clock, everyMs: LOOK_MS, limitMs, signal: this.attempt.signal }, () => {
       const down = [this.move.from, this.move.to].find(
         ({ nodeId }) => store.view.get('node', nodeId)?.status.state === 'down',
       );
@@ -160,24 +177,32 @@ export class Attempt {
     refuse(obstacle(store.view));
   }
 
-  private async write(change: Partial<DataMove>, also?: (tx: WriteTransaction) => void): Promise<void> {
-    this.move = await this.dependencies.store.update((tx) => {
-      this.signal.throwIfAborted();
-      const record = this.record(tx);
-      if (record === undefined) {
-        throw interrupted('the move has ended, or another leader drives it');
-      }
-      refuse(moveProblem(tx, record.move));
+  /** A step forward also ends the report of the last attempt's error. */
+  private async write(change: Partial<MoveWork>, also?: (tx: WriteTransaction) => void): Promise<void> {
+    await this.attempt.write((operation, tx) => {
+      refuse(moveProblem(tx, operation.move));
       also?.(tx);
-      const move = { ...record.move, ...change };
-      tx.update('volume', { ...record, move });
-      return move;
+      return { ...operation, error: '', move: { ...operation.move, ...change } };
     });
+    this.show(NO_PROGRESS);
+  }
+
+  private show(progress: MoveProgress): void {
+    const { names, to, phase } = this.move;
+    const text = phaseText({
+      To: to.hostname,
+      Phase: phase,
+      Bytes: progress.bytes,
+      TotalBytes: progress.totalBytes,
+      BytesPerSecond: bytesPerSecond(progress),
+    });
+    this.attempt.show([{ name: names.join(', '), state: 'busy', text }]);
   }
 
   private steps(): MoveSteps {
-    this.signal.throwIfAborted();
-    return this.dependencies.steps(this.id, this.move, this.signal);
+    const { operation, signal } = this.attempt;
+    signal.throwIfAborted();
+    return this.dependencies.steps(operation.id, asDataMove(operation), signal);
   }
 }
 

@@ -6,7 +6,7 @@ import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { leftBehind, managersKnowMarks } from './marks.ts';
-import { moveRecords } from '../operations/move_records.ts';
+import { unsettledMoves } from '../operations/move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import type { HomeWriter } from './settle.ts';
 import { outlivesNode } from './spares.ts';
@@ -79,8 +79,8 @@ export function removedVolumes(
   const named = removed && new Set(removed);
   const mayMake = (task: Task) => named === undefined || !isTerminal(task.desiredState);
   // The report may be older than the arrival of a moved volume.
-  const arriving = moveRecords(view).flatMap(({ move }) =>
-    move.phase === 'done' && move.to.nodeId === nodeId && move.untidy.includes(nodeId) ? move.names : [],
+  const arriving = unsettledMoves(view).flatMap(({ state, untidy, move }) =>
+    state === 'done' && move.to.nodeId === nodeId && untidy.includes(nodeId) ? move.names : [],
   );
   // A node with marks says so when a person has removed a home. An absent one may be on a disk that is not mounted.
   const hasMarks = places.marks.hasReported(nodeId) && managersKnowMarks(view);

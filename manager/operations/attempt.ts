@@ -4,6 +4,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { Operation, PartProgress } from '../../shared/model/operation.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import type { OperationProgress } from './progress.ts';
+import { getOperation, putOperation } from './records.ts';
 
 export interface AttemptDependencies {
   readonly store: Store;
@@ -29,7 +30,7 @@ export class Attempt<O extends Operation> {
 
   /** The stored operation; undefined if it has ended, is being cancelled, or belongs to another attempt. */
   stored(view: ReadView): O | undefined {
-    const stored = view.get('operation', this.written.id);
+    const stored = getOperation(view, this.written.id);
     const isOwn =
       stored?.state === 'running' && stored.round === this.written.round && stored.cancelledBy === '';
     // An operation keeps its kind.
@@ -45,7 +46,7 @@ export class Attempt<O extends Operation> {
         throw new SkeinError('unavailable', 'operation-lost', 'it has ended, or another leader drives it');
       }
       const next = change(stored, tx);
-      tx.update('operation', next);
+      putOperation(tx, next);
       return next;
     });
   }

@@ -1,7 +1,11 @@
 // What the runner needs to know of a kind of operation.
+import type { Id } from '../../shared/model/meta.ts';
 import type { Operation, OperationKind, OperationOf } from '../../shared/model/operation.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import type { Attempt } from './attempt.ts';
+
+/** Runs in the transaction that notes that a node is tidy. */
+export type Tidied = (tx: WriteTransaction) => void;
 
 export interface Driver<O extends Operation> {
   /** Further operations of the kind wait. */
@@ -15,6 +19,8 @@ export interface Driver<O extends Operation> {
   retry?(operation: O, tx: WriteTransaction): O | undefined;
   /** Runs in the transaction in which an error or a person ends the operation. It must not throw. */
   giveUp?(operation: O, tx: WriteTransaction): O;
+  /** After any end, for each node in `untidy` that is within reach. It is repeated until it succeeds. */
+  tidy?(operation: O, nodeId: Id, signal: AbortSignal): Promise<Tidied | undefined>;
 }
 
 export type Drivers = { readonly [Kind in OperationKind]?: Driver<OperationOf<Kind>> };

@@ -1,21 +1,28 @@
-// Reads the records of moves. Pure.
-import { type DataMove, isOver } from '../../shared/model/volumes/data_move.ts';
-import type { Volume } from '../../shared/model/volumes/volume.ts';
+// Finds the operations that move data. The rules for homes read them here. Pure.
+import { hasEnded, type Operation } from '../../shared/model/operation.ts';
 import type { ReadView } from '../store/api.ts';
+import type { Move } from './move_rows.ts';
+import { unsettledOperations } from './records.ts';
 
-/** The name of all records of moves, so that the index of names finds them. No volume begins with a dot. */
-export const MOVE_RECORD = '.move';
-
-export type MoveRecord = Volume & { readonly move: DataMove };
-
-export function moveRecords(view: ReadView): readonly MoveRecord[] {
-  return view.byName('volume', MOVE_RECORD).filter((one): one is MoveRecord => one.move !== undefined);
+export function isMove(operation: Operation): operation is Move {
+  return operation.kind === 'move';
 }
 
-export function activeMoves(view: ReadView): readonly MoveRecord[] {
-  return moveRecords(view).filter(({ move }) => !isOver(move));
+/** Also those that have ended, while a node has yet to learn that. */
+export function unsettledMoves(view: ReadView): readonly Move[] {
+  return unsettledOperations(view).filter(isMove);
 }
 
-export function activeMoveOf(view: ReadView, name: string): MoveRecord | undefined {
+/** Also those that wait for their turn. */
+export function activeMoves(view: ReadView): readonly Move[] {
+  return unsettledMoves(view).filter((move) => !hasEnded(move));
+}
+
+export function activeMoveOf(view: ReadView, name: string): Move | undefined {
   return activeMoves(view).find(({ move }) => move.names.includes(name));
+}
+
+/** For other operations on the data. They must not yield to a move that waits for them. */
+export function hasRunningMove(view: ReadView, name: string): boolean {
+  return activeMoveOf(view, name)?.state === 'running';
 }

@@ -3,6 +3,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { OperationOf } from '../../shared/model/operation.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
+import { node } from '../../test/support/objects.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import type { Attempt } from './attempt.ts';
 import { OperationProgress } from './progress.ts';
@@ -10,7 +11,7 @@ import { beginOperation } from './records.ts';
 import { OperationRunner } from './runner.ts';
 
 const END = { nodeId: 'n', hostname: 'h' };
-const MOVE = { names: [], from: END, to: END, round: 0, since: 0, error: '', setAside: [], untidy: [] };
+const MOVE = { names: [], from: END, to: END, since: 0, sealedRound: 0, setAside: [] };
 
 interface Started {
   readonly attempt: Attempt<OperationOf<'move'>>;
@@ -30,13 +31,19 @@ async function scene(atOnce = 10) {
       attempt.signal.addEventListener('abort', () => fail(attempt.signal.reason));
       started.push({ attempt, end, fail });
     });
+  const tidying = { calls: 0, works: true };
+  const tidy = async () => {
+    tidying.calls += 1;
+    return tidying.works ? undefined : Promise.reject(new Error('busy'));
+  };
+  const progress = new OperationProgress();
   const lead = async () => {
-    const drivers = { move: { atOnce, run } };
+    const drivers = { move: { atOnce, run, tidy } };
     const runner = new OperationRunner({
       store,
       clock,
       log: silentLogger,
-      progress: new OperationProgress(),
+      progress,
       drivers,
     });
     runners.push(runner);
@@ -52,7 +59,7 @@ async function scene(atOnce = 10) {
     await clock.advance(100);
   };
   const states = () => [...store.view.all('operation')].map(({ id, state }) => `${id} ${state}`);
-  return { clock, store, started, lead, begin, states, leader: await lead() };
+  return { clock, store, started, tidying, progress, lead, begin, states, leader: await lead() };
 }
 
 it('operations with one claim take turns in their order, and others run beside them', async () => {
@@ -109,4 +116,60 @@ it('a cancellation stops the attempt, and the result is forgotten after two week
   expect(states()).toEqual(['a cancelled']);
   await clock.advance(15 * 86_400_000);
   expect(states()).toEqual([]);
+});
+
+it('ten failures end an operation, and an election is none', async () => {
+  const { clock, started, begin, lead, leader, states } = await scene();
+  await begin('a');
+  await leader.stop();
+  await lead();
+  for (let failures = 0; failures < 10; failures += 1) {
+    expect(states()).toEqual(['a running']);
+    started.at(-1)?.fail(new Error('lost'));
+    await clock.advance(11_000);
+  }
+  expect([started.length, ...states()]).toEqual([11, 'a failed']);
+});
+
+it('an operation that outlasts a hundred leaders fails', async () => {
+  const { begin, lead, leader, states } = await scene();
+  await begin('a');
+  let present = leader;
+  for (let count = 0; count < 100; count += 1) {
+    await present.stop();
+    present = await lead();
+  }
+  expect(states()).toEqual(['a failed']);
+});
+
+it('the leader forgets the progress soon after the end', async () => {
+  const { clock, started, progress, begin } = await scene();
+  await begin('a');
+  started[0]?.attempt.show([{ name: 'web', state: 'done', text: '' }]);
+  started[0]?.end();
+  await clock.advance(60_000);
+  expect(progress.get('a').parts).toHaveLength(1);
+  await clock.advance(61_000);
+  expect(progress.get('a').parts).toEqual([]);
+});
+
+it('a record stays while its node is away, and a clean-up that fails backs off', async () => {
+  const { clock, store, started, tidying, begin, states } = await scene();
+  const away = node({ id: 'n' });
+  await store.update((tx) => tx.create('node', { ...away, status: { ...away.status, state: 'down' } }));
+  await begin('a');
+  await started[0]?.attempt.write((one) => ({ ...one, state: 'done', untidy: ['n', 'removed'] }));
+  await clock.advance(15 * 86_400_000);
+  expect([tidying.calls, store.view.get('operation', 'a')?.untidy]).toEqual([0, ['n']]);
+  tidying.works = false;
+  await store.update((tx) => {
+    for (const one of [...tx.all('node')]) {
+      tx.update('node', { ...one, status: { ...one.status, state: 'ready' } });
+    }
+  });
+  await clock.advance(60_000);
+  expect([tidying.calls, ...states()]).toEqual([6, 'a done']);
+  tidying.works = true;
+  await clock.advance(60_000);
+  expect(store.view.get('operation', 'a')?.untidy).toEqual([]);
 });

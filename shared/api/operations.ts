@@ -15,10 +15,13 @@ export interface OperationJson {
   readonly CreatedAt: string;
   readonly UpdatedAt: string;
   readonly State: 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
+  /** Empty once it has ended. */
   readonly Phase: string;
   readonly Attempts: number;
   /** The id of the operation whose end it waits for, or empty. */
   readonly WaitsFor: string;
+  /** Empty if nobody has asked to end it. */
+  readonly CancelledBy: string;
   /** Why it has failed, or why it tries again. */
   readonly Error: string;
   /** A list leaves these two empty. */

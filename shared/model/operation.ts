@@ -1,6 +1,6 @@
 // Long work that the leader drives, and that outlives its client and an election. docs/design/operations.md explains it.
 import type { Id, Meta } from './meta.ts';
-import type { DataMove } from './volumes/data_move.ts';
+import type { MoveWork } from './volumes/data_move.ts';
 
 export type OperationState = 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
 
@@ -18,16 +18,20 @@ export interface OperationBase {
   readonly state: OperationState;
   /** Counts the attempts. Only the newest one may write. */
   readonly round: number;
+  /** The attempts that have ended with an error. An election is no failure. */
+  readonly failures: number;
   /** Who has asked to end it; empty if nobody has. */
   readonly cancelledBy: string;
   /** Why it has failed, or why it tries again. */
   readonly error: string;
   /** What it has to tell, oldest first. The list only grows. */
   readonly notes: readonly string[];
+  /** The nodes that must clean up after its end. Its record stays until they have. */
+  readonly untidy: readonly Id[];
 }
 
 /** What a kind needs to go on after an election. */
-export type OperationDetails = { readonly kind: 'move'; readonly move: DataMove };
+export type OperationDetails = { readonly kind: 'move'; readonly move: MoveWork };
 
 export type Operation = OperationBase & OperationDetails;
 export type OperationKind = Operation['kind'];
@@ -43,6 +47,11 @@ export interface PartProgress {
 
 export function hasEnded({ state }: Pick<OperationBase, 'state'>): boolean {
   return state !== 'waiting' && state !== 'running';
+}
+
+/** True when nothing is left to do for it. */
+export function isSettled(operation: Pick<OperationBase, 'state' | 'untidy'>): boolean {
+  return hasEnded(operation) && operation.untidy.length === 0;
 }
 
 export function phaseOf(details: OperationDetails): string {

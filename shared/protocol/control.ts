@@ -141,7 +141,7 @@ export interface ControlService {
   moveData(request: MoveDataRequest, context: CallContext): Promise<DataMoves>;
   listDataMoves(context: CallContext): Promise<DataMoves>;
   /** @param request names one of the move's volumes */
-  cancelDataMove(request: Reference, context: CallContext): Promise<void>;
+  cancelDataMove(request: CancelOperationRequest, context: CallContext): Promise<void>;
 
   listOperations(context: CallContext): Promise<readonly OperationView[]>;
   getOperation(request: GetOperationRequest, context: CallContext): Promise<OperationView>;

@@ -92,6 +92,8 @@ export interface MoveDataRequest {
   readonly to: string;
   /** Drains `from` within this time, and moves all its volumes. */
   readonly drainMs?: number;
+  /** A daemon of 1.1.0 names nobody. */
+  readonly author?: string;
 }
 
 export interface ListedMove {
@@ -100,6 +102,8 @@ export interface ListedMove {
   readonly progress?: MoveProgress;
   /** After a move: its replicas that do not run yet, each with its state or error. */
   readonly starting: readonly string[];
+  /** The id of the operation whose end it waits for, or empty. */
+  readonly waitsFor: string;
 }
 
 export interface DataMoves {

@@ -1,7 +1,7 @@
 // Operations as the control API shows them. A view holds no spec and no password.
 import type { OperationBase, OperationKind, PartProgress } from '../model/operation.ts';
 
-export interface OperationView extends Omit<OperationBase, 'turn'> {
+export interface OperationView extends Omit<OperationBase, 'turn' | 'failures' | 'untidy'> {
   readonly kind: OperationKind;
   readonly phase: string;
   /** The id of the operation whose end it waits for, or empty. */

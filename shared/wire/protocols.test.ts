@@ -31,7 +31,9 @@ const verdict = record({
 });
 const progress = record({ bytes: values.count, totalBytes: values.count, elapsedMs: values.count });
 const dataMoves = record({
-  moves: list(record({ id: values.id, move: model.dataMove, progress, starting: values.texts })),
+  moves: list(
+    record({ id: values.id, move: model.dataMove, progress, starting: values.texts, waitsFor: values.text }),
+  ),
   notes: values.texts,
 });
 const operationView = record({
@@ -141,13 +143,13 @@ const control: Cases<typeof controlMethods> = {
   listData: [record({ node: values.text }), record({ copies: list(dataCopy), omitted: fc.nat() })],
   moveData: [
     fc.record(
-      { name: values.text, from: values.text, to: values.text, drainMs: fc.nat() },
+      { name: values.text, from: values.text, to: values.text, drainMs: fc.nat(), author: values.text },
       { ...plain, requiredKeys: ['name', 'from', 'to'] },
     ),
     dataMoves,
   ],
   listDataMoves: [nothing, dataMoves],
-  cancelDataMove: [reference, done],
+  cancelDataMove: [record({ ref: values.text, author: values.text }), done],
   listOperations: [nothing, list(operationView)],
   getOperation: [record({ ref: values.text, after: values.text }), operationView],
   cancelOperation: [record({ ref: values.text, author: values.text }), done],

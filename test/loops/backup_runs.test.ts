@@ -17,7 +17,7 @@ import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
 import { changeBackups } from '../../manager/backup/records.ts';
 import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/service.ts';
 import { backupStatus } from '../../manager/backup/status/backups.ts';
-import { moveRecords } from '../../manager/operations/move_records.ts';
+import { putOperation, removeOperation } from '../../manager/operations/records.ts';
 import { beginMove } from '../../manager/data_moves/plan/move_steps.ts';
 import { copiesOf, putCopy } from '../../manager/homes/records.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
@@ -267,14 +267,16 @@ it('a backup waits for a move, and then saves the volume', async () => {
     from: { nodeId: 'n1', hostname: 'n1' },
     to: { nodeId: 'n2', hostname: 'n2' },
   };
-  await loops.store.update((tx) => beginMove(tx, 'move', route));
+  await loops.store.update((tx) =>
+    putOperation(tx, { ...beginMove(tx, 'move', route), state: 'running', round: 1 }),
+  );
   const run = runOn(leaderId);
   const backup = makeBackup(run);
   await expect
     .poll(() => run.tell)
     .toHaveBeenCalledWith({ Progress: expect.stringContaining('waiting for its move') });
   expect(during.order).not.toHaveBeenCalled();
-  await loops.store.update((tx) => tx.remove('volume', moveRecords(tx)[0]?.id ?? ''));
+  await loops.store.update((tx) => removeOperation(tx, 'move'));
   await loops.clock.advance(1_000);
   expect(await backup).toMatchObject({ isComplete: true, parts: { length: 2 } });
 });

@@ -1,26 +1,29 @@
 // Moves of volumes beside everything else that people do: the real control API and loops, with simulated nodes.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Mover } from '../../manager/data_moves/mover.ts';
 import { copiesOf } from '../../manager/homes/records.ts';
 import { forgetRemoved } from '../../manager/homes/release.ts';
+import { beginOperation, getOperation, putOperation } from '../../manager/operations/records.ts';
+import type { OperationRunner } from '../../manager/operations/runner.ts';
 import { SkeinError } from '../../shared/errors.ts';
-import { silentLogger } from '../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import { dataClaim } from '../../shared/model/operation.ts';
 import type { ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
 import type { DataMove, MovePhase } from '../../shared/model/volumes/data_move.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
 import { taskSpec } from '../support/objects.ts';
+import { moveRunner } from './move_runner.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
 let loops: OperatedLoops;
-let mover: Mover;
+let mover: OperationRunner;
 let failure: SkeinError | undefined;
+let installedRounds: number[];
 let source: string;
 let target: string;
 
 /** Each takes a second. */
-function steps(_id: string, _move: DataMove, signal: AbortSignal): MoveSteps {
+function steps(_id: string, { round }: DataMove, signal: AbortSignal): MoveSteps {
   const giving =
     <T>(result: T) =>
     async () => {
@@ -33,20 +36,17 @@ function steps(_id: string, _move: DataMove, signal: AbortSignal): MoveSteps {
     mark: giving(1),
     copy: giving(true),
     flush: giving(undefined),
-    install: giving([]),
+    install: () => {
+      installedRounds.push(round);
+      return giving([])();
+    },
     confirm: giving(undefined),
     end: giving([]),
   };
 }
 
 function lead(): Promise<void> {
-  mover = new Mover({
-    store: loops.store,
-    clock: loops.clock,
-    volumes: loops.volumes,
-    log: silentLogger,
-    steps,
-  });
+  mover = moveRunner(loops, steps);
   return mover.start();
 }
 
@@ -75,7 +75,8 @@ const where = (name = 'db') =>
     .running(name)
     .map(({ nodeId }) => nodeId)
     .join();
-const move = (to = target, name = 'data') => loops.api.moveData({ name, from: '', to }, CONTEXT);
+const move = (to = target, name = 'data') =>
+  loops.api.moveData({ name, from: '', to, author: 'bob' }, CONTEXT);
 const drain = () => loops.api.moveData({ name: '', from: source, to: '', drainMs: 3_600_000 }, CONTEXT);
 const last = async () => (await loops.api.listDataMoves(CONTEXT)).moves.at(-1)?.move;
 const availability = () => loops.store.view.get('node', source)?.spec.availability;
@@ -95,6 +96,7 @@ async function expectHome(nodeId: string): Promise<void> {
 
 beforeEach(async () => {
   failure = undefined;
+  installedRounds = [];
   loops = new OperatedLoops();
   loops.behaviour = { ...loops.behaviour, stopMs: 1_000 };
   await loops.start(3);
@@ -183,7 +185,7 @@ describe.each(['copying', 'stopping', 'syncing', 'switching'] as const)('while %
   });
 
   it.each<[string, () => unknown]>([
-    ['cancelled', () => loops.api.cancelDataMove({ ref: 'data' }, CONTEXT)],
+    ['cancelled', () => loops.api.cancelDataMove({ ref: 'data', author: 'ann' }, CONTEXT)],
     ['not in the cluster', () => loops.removeNode(target)],
     ['a constraint keeps db', () => loops.change('db', using(['data'], on(source)))],
     [
@@ -261,4 +263,92 @@ it('a task that waits for a drained node names the move, and follows it', async 
   ).toContain('`skein volume move data NODE`');
   await move();
   await expectHome(target);
+});
+
+describe.each([
+  ['operation', FEATURE_PLUGINS],
+  ['volume', FEATURE_PLUGINS.filter(({ name }) => name !== 'operations')],
+] as const)('a move in the table %s', (table, features) => {
+  let id: string;
+  const shown = () => loops.api.getOperation({ ref: id.slice(0, 6), after: '' }, CONTEXT);
+  const elect = async () => {
+    await mover.stop();
+    await lead();
+    await loops.clock.advance(100);
+  };
+
+  beforeEach(async () => {
+    await loops.store.update((tx) => {
+      for (const node of [...tx.all('node')].filter((one) => one.id === source)) {
+        tx.update('node', { ...node, role: 'manager' });
+      }
+    });
+    await loops.setFeatures(features);
+    id = (await move()).moves[0]?.id ?? '';
+  });
+
+  it('is listed with its author, and stays in that table after an upgrade', async () => {
+    await reach('syncing');
+    await loops.setFeatures(FEATURE_PLUGINS);
+    expect(await loops.api.listOperations(CONTEXT)).toMatchObject([
+      { id, kind: 'move', state: 'running', phase: 'syncing', author: 'bob', claims: ['data data'] },
+    ]);
+    await expectHome(target);
+    expect(await shown()).toMatchObject({ state: 'done', error: '' });
+    expect(loops.store.view.get(table, id)).toBeDefined();
+    expect(loops.store.view.count('operation')).toBe(table === 'operation' ? 1 : 0);
+  });
+
+  it('is cancelled as an operation', async () => {
+    await reach('syncing');
+    await loops.api.cancelOperation({ ref: id.slice(0, 6), author: 'ann' }, CONTEXT);
+    expect(await shown()).toMatchObject({ state: 'cancelled', cancelledBy: 'ann' });
+    await expectHome(source);
+    expect(await last()).toMatchObject({ phase: 'failed', untidy: [] });
+  });
+
+  it('is installed in the round that sealed it, also by the next leader', async () => {
+    await reach('switching');
+    await elect();
+    await expectHome(target);
+    expect(installedRounds).toEqual([1, 1]);
+  });
+
+  it('survives an error after twelve elections', async () => {
+    for (let count = 0; count < 12; count += 1) {
+      await elect();
+    }
+    failure = new SkeinError('unavailable', 'test', 'cut off');
+    await loops.clock.advance(1_200);
+    expect(await shown()).toMatchObject({ state: 'running', error: 'cut off' });
+    failure = undefined;
+    await expectHome(target);
+  });
+});
+
+it('a drain waits for a move that waits for its turn, and the service runs meanwhile', async () => {
+  await mover.stop();
+  const end = { nodeId: target, hostname: target };
+  const work = {
+    names: [],
+    from: end,
+    to: end,
+    phase: 'copying',
+    since: 0,
+    sealedRound: 0,
+    setAside: [],
+  } as const;
+  const wish = { id: 'first', subject: '', author: '', claims: [dataClaim('data')] };
+  await loops.store.update((tx) => beginOperation(tx, { ...wish, kind: 'move', move: work }));
+  const { moves } = await drain();
+  expect(moves).toMatchObject([{ waitsFor: 'first' }]);
+  await pass();
+  expect([where(), availability()]).toEqual([source, 'pause']);
+  await loops.store.update((tx) => {
+    const first = getOperation(tx, 'first');
+    return first && putOperation(tx, { ...first, state: 'done' });
+  });
+  await lead();
+  await expectHome(moves[0]?.move.to.nodeId ?? '');
+  expect(availability()).toBe('drain');
 });

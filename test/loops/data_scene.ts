@@ -6,11 +6,9 @@ import { readSettings } from '../../daemon/api/backups/json.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
-import { Mover } from '../../manager/data_moves/mover.ts';
 import { copiesOf } from '../../manager/homes/records.ts';
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { Fields } from '../../shared/json_fields.ts';
-import { silentLogger } from '../../shared/log.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { markText } from '../../shared/model/volumes/backup.ts';
 import { isFolder, waitsForData } from '../../shared/model/volumes/volume.ts';
@@ -18,6 +16,7 @@ import type { RepositoryContents } from '../../shared/protocol/backup.ts';
 import type { MoveSteps } from '../../shared/protocol/move_steps.ts';
 import { taskSpec } from '../support/objects.ts';
 import { Loops } from './harness.ts';
+import { moveRunner } from './move_runner.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
 const QUICK_STEPS: MoveSteps = {
@@ -59,13 +58,7 @@ export async function checkUsage(words: readonly string[]): Promise<void> {
 export class DataScene extends OperatedLoops {
   /** What the repository has, newest first. */
   private saved: RepositoryContents['data'] = [];
-  private readonly mover = new Mover({
-    store: this.store,
-    clock: this.clock,
-    volumes: this.volumes,
-    log: silentLogger,
-    steps: () => QUICK_STEPS,
-  });
+  private readonly mover = moveRunner(this, () => QUICK_STEPS);
 
   override async start(nodes: number): Promise<void> {
     await super.start(nodes);

@@ -49,6 +49,7 @@ export function writeOperation(view: OperationView): OperationJson {
     Phase: view.phase,
     Attempts: view.round,
     WaitsFor: view.waitsFor,
+    CancelledBy: view.cancelledBy,
     Error: view.error,
     Notes: view.notes,
     Parts: view.parts.map(({ name, state, text }) => ({ Name: name, State: state, Text: text })),

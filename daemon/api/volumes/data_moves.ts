@@ -1,7 +1,9 @@
 // Calls of skein that begin, list and cancel moves of volumes.
 import type { FastifyInstance } from 'fastify';
+import { bytesPerSecond } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMoves } from '../../../shared/protocol/data.ts';
 import type { ClusterBackend } from '../backend.ts';
+import { clientName } from '../client_name.ts';
 import { body, callContext, parameter } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
 
@@ -13,7 +15,15 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
   app.post('/skein/volumes/moves', async (request, reply) => {
     const [control, context, asked] = [node.control(), callContext(reply), body(request, 'Move')];
     return control
-      .moveData({ name: asked.string('Name'), from: asked.string('From'), to: asked.string('To') }, context)
+      .moveData(
+        {
+          name: asked.string('Name'),
+          from: asked.string('From'),
+          to: asked.string('To'),
+          author: clientName(request.raw),
+        },
+        context,
+      )
       .then(writeMoves, nameOldLeader(WHAT, control, context));
   });
 
@@ -21,7 +31,10 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
     const [control, context] = [node.control(), callContext(reply)];
     const drainMs = Math.round(body(request, 'Drain').optionalDurationMs('Deadline') ?? DEFAULT_DRAIN_MS);
     return control
-      .moveData({ name: '', from: parameter(request, 'id'), to: '', drainMs }, context)
+      .moveData(
+        { name: '', from: parameter(request, 'id'), to: '', drainMs, author: clientName(request.raw) },
+        context,
+      )
       .then(writeMoves, nameOldLeader(WHAT, control, context));
   });
 
@@ -33,7 +46,7 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
   app.delete('/skein/volumes/moves/:name', async (request, reply) => {
     const [control, context] = [node.control(), callContext(reply)];
     await control
-      .cancelDataMove({ ref: parameter(request, 'name') }, context)
+      .cancelDataMove({ ref: parameter(request, 'name'), author: clientName(request.raw) }, context)
       .catch(nameOldLeader(WHAT, control, context));
     return reply.code(204).send();
   });
@@ -41,7 +54,7 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
 
 function writeMoves({ moves, notes }: DataMoves): object {
   return {
-    Moves: moves.map(({ id, move, progress, starting }) => ({
+    Moves: moves.map(({ id, move, progress, starting, waitsFor }) => ({
       ID: id,
       Names: move.names,
       From: move.from.hostname,
@@ -50,9 +63,10 @@ function writeMoves({ moves, notes }: DataMoves): object {
       Error: move.error,
       SetAside: move.setAside,
       Starting: starting,
+      WaitsFor: waitsFor,
       Bytes: progress?.bytes ?? 0,
       TotalBytes: progress?.totalBytes ?? 0,
-      BytesPerSecond: progress?.elapsedMs ? Math.round((progress.bytes * 1_000) / progress.elapsedMs) : 0,
+      BytesPerSecond: progress === undefined ? 0 : bytesPerSecond(progress),
     })),
     Notes: notes,
   };

@@ -2,11 +2,11 @@
 import { SkeinError } from '../../../shared/errors.ts';
 import { newId } from '../../../shared/ids.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
+import { hasEnded, isSettled } from '../../../shared/model/operation.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
-import { isOver } from '../../../shared/model/volumes/data_move.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
-import type { Reference } from '../../../shared/protocol/control.ts';
 import type { DataMoves, ListedMove, MoveDataRequest } from '../../../shared/protocol/data.ts';
+import type { CancelOperationRequest } from '../../../shared/protocol/operations.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import {
   type Cargo,
@@ -16,8 +16,10 @@ import {
   stopProblem,
   targetProblem,
 } from '../../data_moves/plan/move_plan.ts';
-import { activeMoveOf, activeMoves, type MoveRecord, moveRecords } from '../../operations/move_records.ts';
-import { beginMove, failMove } from '../../data_moves/plan/move_steps.ts';
+import { activeMoveOf, activeMoves, isMove } from '../../operations/move_records.ts';
+import { asDataMove, type Move } from '../../operations/move_rows.ts';
+import { operationsIn, predecessorOf } from '../../operations/records.ts';
+import { beginMove, cancelMove } from '../../data_moves/plan/move_steps.ts';
 import { bindingCopies } from '../../homes/records.ts';
 import { recordsOn } from '../../homes/release.ts';
 import { replicaName } from '../../advice/waiters.ts';
@@ -31,8 +33,8 @@ import { beginDrain } from './moves.ts';
 
 /** A drain begins all its moves in one transaction. */
 const MAX_ACTIVE_MOVES = 150;
-/** With those that ended within the last hour. */
-const MAX_MOVES = 1_000;
+/** `skein operation ls` has the older ones. */
+const LISTED_MS = 3_600_000;
 
 type Dependencies = Pick<ControlDependencies, 'advisor' | 'volumes'>;
 
@@ -54,31 +56,33 @@ export class DataMoveCalls {
       }
       return request.drainMs === undefined
         ? { moves: [this.listed(tx, this.moveOne(tx, request))], notes: [] }
-        : this.moveAll(tx, siteOf(tx, beginDrain(tx, request.from, request.drainMs)));
+        : this.moveAll(tx, siteOf(tx, beginDrain(tx, request.from, request.drainMs)), request.author);
     });
   }
 
   list(context: CallContext): Promise<DataMoves> {
     return this.calls.read(context, (view) => ({
-      moves: moveRecords(view)
+      moves: operationsIn(view)
+        .filter(isMove)
+        .filter((record) => !isSettled(record) || this.calls.store.now() < record.meta.updatedAt + LISTED_MS)
         .toSorted((a, b) => a.meta.createdAt - b.meta.createdAt)
         .map((record) => this.listed(view, record)),
       notes: [],
     }));
   }
 
-  cancel({ ref }: Reference, context: CallContext): Promise<void> {
+  cancel({ ref, author }: CancelOperationRequest, context: CallContext): Promise<void> {
     return this.calls.write(context, (tx) => {
       const record = activeMoveOf(tx, ref);
       if (record === undefined) {
         throw precondition(`${dataText(ref)} is not being moved`);
       }
-      failMove(tx, record, 'the move was cancelled');
+      cancelMove(tx, record, author);
     });
   }
 
   /** The same request again finds the move that runs. */
-  private moveOne(tx: WriteTransaction, { name, from, to }: MoveDataRequest): MoveRecord {
+  private moveOne(tx: WriteTransaction, { name, from, to, author }: MoveDataRequest): Move {
     const source = homeOf(tx, name, from);
     const target = to === '' ? undefined : siteOf(tx, resolve(tx, 'node', to).id);
     const running = activeMoveOf(tx, name);
@@ -88,14 +92,14 @@ export class DataMoveCalls {
     if (source.nodeId === target?.nodeId) {
       throw precondition(`${source.hostname} is the home of ${dataText(name)} already`);
     }
-    const begun = this.begin(tx, cargoOf(tx, [name], source.nodeId), source, target);
+    const begun = this.begin(tx, cargoOf(tx, [name], source.nodeId), source, target, author);
     if (typeof begun === 'string') {
       throw precondition(`${dataText(name)} cannot move, because ${begun}`);
     }
     return begun;
   }
 
-  private moveAll(tx: WriteTransaction, from: Site): DataMoves {
+  private moveAll(tx: WriteTransaction, from: Site, author: string | undefined): DataMoves {
     const leaving = () => activeMoves(tx).filter(({ move }) => move.from.nodeId === from.nodeId);
     const seen = new Set(leaving().flatMap(({ move }) => move.names));
     const notes: string[] = [];
@@ -107,7 +111,7 @@ export class DataMoveCalls {
       for (const name of cargo.names) {
         seen.add(name);
       }
-      const begun = this.begin(tx, cargo, from, undefined);
+      const begun = this.begin(tx, cargo, from, undefined, author);
       if (typeof begun === 'string') {
         notes.push(`${listed(cargo.names.map(dataText))} cannot leave ${from.hostname}, because ${begun}`);
       }
@@ -121,12 +125,11 @@ export class DataMoveCalls {
     cargo: Cargo,
     from: Site,
     target: Site | undefined,
-  ): MoveRecord | string {
+    author: string | undefined,
+  ): Move | string {
     const { names } = cargo;
-    if (activeMoves(tx).length >= MAX_ACTIVE_MOVES || moveRecords(tx).length >= MAX_MOVES) {
-      throw precondition(
-        `a cluster takes ${MAX_ACTIVE_MOVES} moves at a time, and ${MAX_MOVES} in an hour: move fewer volumes`,
-      );
+    if (activeMoves(tx).length >= MAX_ACTIVE_MOVES) {
+      throw precondition(`a cluster takes ${MAX_ACTIVE_MOVES} moves at a time: move fewer volumes`);
     }
     const moving = names.find((name) => activeMoveOf(tx, name) !== undefined);
     if (moving !== undefined) {
@@ -141,7 +144,7 @@ export class DataMoveCalls {
     for (const to of target === undefined ? candidates(tx, from) : [target]) {
       const obstacle = targetProblem(tx, cargo, to) ?? downProblem(tx, to) ?? this.roomProblem(tx, cargo, to);
       if (obstacle === undefined) {
-        return beginMove(tx, newId(this.calls.random), { names, from, to });
+        return beginMove(tx, newId(this.calls.random), { names, from, to }, author);
       }
       first ??= obstacle;
     }
@@ -155,16 +158,18 @@ export class DataMoveCalls {
     return obstacle && `${to.hostname} cannot run ${obstacle}`;
   }
 
-  private listed(view: ReadView, { id, move }: MoveRecord): ListedMove {
-    const progress = isOver(move) ? undefined : this.dependencies.volumes.progress.get(id);
-    const starting = (move.phase === 'done' ? cargoOf(view, move.names, move.to.nodeId).tasks : [])
+  private listed(view: ReadView, record: Move): ListedMove {
+    const { id, state, move } = record;
+    const progress = hasEnded(record) ? undefined : this.dependencies.volumes.progress.get(id);
+    const starting = (state === 'done' ? cargoOf(view, move.names, move.to.nodeId).tasks : [])
       .flatMap(({ serviceId, slot }) => view.tasksBySlot(serviceId, slot))
       .filter(
         ({ desiredState, status, jobIteration }) =>
           jobIteration === undefined && !isTerminal(desiredState) && status.state !== 'running',
       )
       .map((task) => `${replicaName(task)} (${task.status.state})`);
-    return { id, move, starting, ...(progress && { progress }) };
+    const waitsFor = predecessorOf(view, record) ?? '';
+    return { id, move: asDataMove(record), starting, waitsFor, ...(progress && { progress }) };
   }
 }
 
@@ -188,7 +193,7 @@ function downProblem(view: ReadView, { nodeId, hostname }: Site): string | undef
   return view.get('node', nodeId)?.status.state === 'down' ? `${hostname} is down` : undefined;
 }
 
-function movesTo(view: ReadView, { nodeId }: Site): readonly MoveRecord[] {
+function movesTo(view: ReadView, { nodeId }: Site): readonly Move[] {
   return activeMoves(view).filter(({ move }) => move.to.nodeId === nodeId);
 }
 

@@ -7,12 +7,13 @@ import type {
   OperationView,
 } from '../../../shared/protocol/operations.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { cancelMove } from '../../data_moves/plan/move_steps.ts';
+import { isMove } from '../../operations/move_records.ts';
 import type { OperationProgress } from '../../operations/progress.ts';
-import { operationsIn, predecessorOf } from '../../operations/records.ts';
+import { getOperation, operationsIn, predecessorOf, putOperation } from '../../operations/records.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
-import { precondition } from '../errors.ts';
-import { resolve } from '../reference.ts';
+import { ambiguous, invalid, notFound, precondition } from '../errors.ts';
 
 /** A follower gets an answer after so long, also if nothing has changed. */
 const FOLLOW_MS = 3_000;
@@ -31,29 +32,44 @@ export class OperationCalls {
     return this.calls.read(context, (view) =>
       operationsIn(view)
         .toReversed()
+        .sort((a, b) => b.meta.createdAt - a.meta.createdAt)
         .map((operation) => ({ ...this.viewOf(view, operation), notes: [], parts: [] })),
     );
   }
 
   async get({ ref, after }: GetOperationRequest, context: CallContext): Promise<OperationView> {
     const { store, clock } = this.calls;
-    const look = () => this.viewOf(store.view, resolve(store.view, 'operation', ref));
-    const { id } = await this.calls.read(context, look);
-    this.progress.noteFollower(id, clock.monotonic());
+    const look = () => this.viewOf(store.view, operationOf(store.view, ref));
+    await this.calls.read(context, look);
+    // Nothing may be awaited between this look and the watch.
     const present = look();
-    if (present.revision === after && !hasEnded(present)) {
-      await this.untilChanged(id);
+    if (hasEnded(present)) {
+      return present;
+    }
+    this.progress.noteFollower(present.id, clock.monotonic());
+    if (present.revision === after) {
+      await this.untilChanged(present.id);
     }
     return look();
   }
 
   cancel({ ref, author }: CancelOperationRequest, context: CallContext): Promise<void> {
     return this.calls.write(context, (tx) => {
-      const operation = resolve(tx, 'operation', ref);
+      const operation = operationOf(tx, ref);
+      const cancelledBy = author || 'somebody';
+      // A call that is repeated after an election finds its own work.
+      if (operation.cancelledBy !== '') {
+        return;
+      }
       if (hasEnded(operation)) {
         throw precondition(`operation ${ref} has ended already: its state is ${operation.state}`);
       }
-      tx.update('operation', { ...operation, cancelledBy: author || 'somebody' });
+      const asked: Operation = { ...operation, cancelledBy };
+      if (isMove(asked)) {
+        cancelMove(tx, asked, cancelledBy);
+      } else {
+        putOperation(tx, asked);
+      }
     });
   }
 
@@ -91,10 +107,26 @@ export class OperationCalls {
       cancelledBy: operation.cancelledBy,
       error: operation.error,
       notes: operation.notes,
-      phase: phaseOf(operation),
+      phase: hasEnded(operation) ? '' : phaseOf(operation),
       waitsFor,
       parts,
       revision: `${operation.meta.version}.${count}.${waitsFor}`,
     };
   }
+}
+
+/** By its id, or the beginning of that. */
+function operationOf(view: ReadView, ref: string): Operation {
+  if (ref === '') {
+    throw invalid('the id of an operation must be given');
+  }
+  const exact = getOperation(view, ref);
+  const [found, ...others] = exact ? [exact] : operationsIn(view).filter(({ id }) => id.startsWith(ref));
+  if (found === undefined) {
+    throw notFound('operation', ref);
+  }
+  if (others.length > 0) {
+    throw ambiguous('operation', ref, others.length + 1);
+  }
+  return found;
 }

@@ -6,7 +6,7 @@ import { immobility } from '../../../shared/model/move.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
-import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import type { MoveRoute } from '../../../shared/model/volumes/data_move.ts';
 import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../../store/api.ts';
 import {
@@ -106,7 +106,7 @@ export function constraintProblem(view: ReadView, tasks: readonly Task[], to: Si
 }
 
 /** Why a move that has begun cannot go on. */
-export function moveProblem(view: ReadView, { names, from, to }: DataMove): string | undefined {
+export function moveProblem(view: ReadView, { names, from, to }: MoveRoute): string | undefined {
   const cargo = cargoOf(view, names, from.nodeId);
   const added = cargo.names.find((name) => !names.includes(name));
   return added === undefined

@@ -4,7 +4,8 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Task } from '../../../shared/model/task.ts';
-import { activeMoves } from '../../operations/move_records.ts';
+import { activeMoves, isMove } from '../../operations/move_records.ts';
+import { changedOperation } from '../../operations/records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import { isStopped } from '../plan/instance.ts';
@@ -45,8 +46,9 @@ export class Drains implements DueWork {
     if (change.table === 'task') {
       return this.ifDraining(change.object.nodeId);
     }
-    if (change.table === 'volume') {
-      return this.ifDraining(change.object.move?.from.nodeId ?? '');
+    const operation = changedOperation(change);
+    if (operation !== undefined && isMove(operation)) {
+      return this.ifDraining(operation.move.from.nodeId);
     }
     return change.table === 'node' ? this.ifDraining(change.object.id) : [];
   }

@@ -5,6 +5,7 @@ import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { domainsOf, hasDomains } from '../../../shared/model/networks/domains.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
+import { isSettled } from '../../../shared/model/operation.ts';
 import { same } from '../../../shared/model/same.ts';
 import { type Config, versionsKey } from '../../../shared/model/secret.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -19,6 +20,9 @@ type TableIndexes = { readonly [T in TableName]: { readonly [I in IndexName]?: K
 
 /** Every service with a domain has this key in the domain index. */
 export const ANY_DOMAIN = '*';
+
+/** The name of every operation for which something is left to do. The scheduler asks for these, and most have ended. */
+export const UNSETTLED = '.unsettled';
 
 /** The key of the port index. */
 export function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
@@ -80,7 +84,7 @@ export const INDEXES: TableIndexes = {
   },
   certificate: {},
   issuers: {},
-  operation: {},
+  operation: { name: (operation) => (isSettled(operation) ? [] : [UNSETTLED]) },
 };
 
 /** False if the object's place in the index may differ. */

@@ -1,27 +1,39 @@
 // What the cluster stores about volumes on their way to another node. docs/design/volumes.md explains the phases.
 import type { Id } from '../meta.ts';
 
-export type MovePhase = 'copying' | 'stopping' | 'syncing' | 'switching' | 'done' | 'failed';
+export type WorkPhase = 'copying' | 'stopping' | 'syncing' | 'switching';
+export type MovePhase = WorkPhase | 'done' | 'failed';
 
 export interface MoveEnd {
   readonly nodeId: Id;
   readonly hostname: string;
 }
 
-export interface DataMove {
+export interface MoveRoute {
   /** The volumes of one group. They change their home together. */
   readonly names: readonly string[];
   readonly from: MoveEnd;
   readonly to: MoveEnd;
-  readonly phase: MovePhase;
-  /** Counts the attempts. Nodes refuse the steps of an earlier one. */
-  readonly round: number;
+}
+
+/** What an operation of the kind `move` needs to go on. */
+export interface MoveWork extends MoveRoute {
+  readonly phase: WorkPhase;
   /** Files that changed after this time of the source's clock are copied again, epoch ms. 0 before the first pass. */
   readonly since: number;
-  /** Why the move failed, or why it tries again. */
-  readonly error: string;
+  /** While switching: the round in which the target sealed its copy. It installs the copy only for that round. */
+  readonly sealedRound: number;
   /** The new names of the older copies that the target had. */
   readonly setAside: readonly string[];
+}
+
+/** A move with its state, as release 1.1.0 stores and lists it. */
+export interface DataMove extends Omit<MoveWork, 'phase' | 'sealedRound'> {
+  readonly phase: MovePhase;
+  /** Nodes refuse the steps of an earlier round. */
+  readonly round: number;
+  /** Why the move failed, or why it tries again. */
+  readonly error: string;
   /** Ids of the nodes that have yet to learn that the move is over. */
   readonly untidy: readonly Id[];
 }
@@ -34,11 +46,11 @@ export interface MoveProgress {
   readonly elapsedMs: number;
 }
 
-export function isOver({ phase }: DataMove): boolean {
-  return phase === 'done' || phase === 'failed';
+export function bytesPerSecond({ bytes, elapsedMs }: MoveProgress): number {
+  return elapsedMs === 0 ? 0 : Math.round((bytes * 1_000) / elapsedMs);
 }
 
-/** True while no task may start with these volumes. */
-export function holdsTasks(move: DataMove): boolean {
-  return move.phase !== 'copying' && !isOver(move);
+/** True if no task may start with the volumes while the move runs. */
+export function holdsTasks({ phase }: MoveWork): boolean {
+  return phase !== 'copying';
 }

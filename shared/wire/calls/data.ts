@@ -114,28 +114,30 @@ export const dataRelease = bytesCodec(
 
 export const moveDataRequest = bytesCodec(
   messages.message('MoveDataRequest'),
-  ({ name, from, to, drainMs }: MoveDataRequest) => ({ name, from, to, drainMs }),
-  ({ name, from, to, drainMs }): MoveDataRequest => ({
+  ({ name, from, to, drainMs, author }: MoveDataRequest) => ({ name, from, to, drainMs, author }),
+  ({ name, from, to, drainMs, author }): MoveDataRequest => ({
     name,
     from,
     to,
     ...(drainMs !== undefined && { drainMs: integer(drainMs, 'MoveDataRequest.drain_ms') }),
+    ...(author !== undefined && { author }),
   }),
 );
 
 export const dataMoves = bytesCodec(
   messages.message('DataMoves'),
   ({ moves, notes }: DataMoves) => ({
-    moves: moves.map(({ id, move, progress, starting }) => ({
+    moves: moves.map(({ id, move, progress, starting, waitsFor }) => ({
       id,
       move: encodeDataMove(move),
       progress,
       starting,
+      waitsFor,
     })),
     notes,
   }),
   ({ moves, notes }): DataMoves => ({
-    moves: moves.map(({ id, move, progress, starting }) => ({
+    moves: moves.map(({ id, move, progress, starting, waitsFor }) => ({
       id,
       move: decodeDataMove(required(move, 'ListedMove.move')),
       ...(progress && {
@@ -146,6 +148,7 @@ export const dataMoves = bytesCodec(
         },
       }),
       starting,
+      waitsFor,
     })),
     notes,
   }),

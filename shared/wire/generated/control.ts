@@ -95,6 +95,7 @@ import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Output as _skein_v1_MoveDataRequest__Output } from './skein/v1/MoveDataRequest.ts';
 import type { MoveProgress as _skein_v1_MoveProgress, MoveProgress__Output as _skein_v1_MoveProgress__Output } from './skein/v1/MoveProgress.ts';
+import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from './skein/v1/MoveWork.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from './skein/v1/Network.ts';
 import type { NetworkAttachment as _skein_v1_NetworkAttachment, NetworkAttachment__Output as _skein_v1_NetworkAttachment__Output } from './skein/v1/NetworkAttachment.ts';
 import type { NetworkAttachmentConfig as _skein_v1_NetworkAttachmentConfig, NetworkAttachmentConfig__Output as _skein_v1_NetworkAttachmentConfig__Output } from './skein/v1/NetworkAttachmentConfig.ts';
@@ -300,6 +301,7 @@ export interface ProtoGrpcType {
       MoveDataRequest: MessageTypeDefinition<_skein_v1_MoveDataRequest, _skein_v1_MoveDataRequest__Output>
       MovePhase: EnumTypeDefinition
       MoveProgress: MessageTypeDefinition<_skein_v1_MoveProgress, _skein_v1_MoveProgress__Output>
+      MoveWork: MessageTypeDefinition<_skein_v1_MoveWork, _skein_v1_MoveWork__Output>
       Network: MessageTypeDefinition<_skein_v1_Network, _skein_v1_Network__Output>
       NetworkAttachment: MessageTypeDefinition<_skein_v1_NetworkAttachment, _skein_v1_NetworkAttachment__Output>
       NetworkAttachmentConfig: MessageTypeDefinition<_skein_v1_NetworkAttachmentConfig, _skein_v1_NetworkAttachmentConfig__Output>

@@ -96,7 +96,7 @@ export const controlMethods: MethodTable<ControlService> = {
   releaseData: control.unary('ReleaseData', releaseDataRequest, dataRelease),
   moveData: control.unary('MoveData', moveDataRequest, dataMoves),
   listDataMoves: control.readWithoutRequest('ListDataMoves', dataMoves),
-  cancelDataMove: control.unary('CancelDataMove', reference, emptyResponse),
+  cancelDataMove: control.unary('CancelDataMove', cancelOperationRequest, emptyResponse),
 
   listOperations: control.readWithoutRequest('ListOperations', operationList),
   getOperation: control.read('GetOperation', getOperationRequest, operationView),

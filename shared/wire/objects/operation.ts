@@ -4,7 +4,7 @@ import { enumCodec, integer, malformed, nonEmpty, required } from '../fields.ts'
 import type { Operation__Output } from '../generated/skein/v1/Operation.ts';
 import type { OperationState__Output } from '../generated/skein/v1/OperationState.ts';
 import type { Encoded } from '../schema.ts';
-import { decodeDataMove, encodeDataMove } from './data_move.ts';
+import { decodeMoveWork, encodeMoveWork } from './data_move.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
 
 export const operationStates = enumCodec<OperationState__Output, OperationState>()({
@@ -29,7 +29,9 @@ export function encodeOperation(operation: Operation): Encoded<Operation__Output
     cancelledBy: operation.cancelledBy,
     error: operation.error,
     notes: operation.notes,
-    move: operation.kind === 'move' ? encodeDataMove(operation.move) : undefined,
+    failures: operation.failures,
+    untidy: operation.untidy,
+    move: operation.kind === 'move' ? encodeMoveWork(operation.move) : undefined,
   };
 }
 
@@ -46,6 +48,8 @@ export function decodeOperation(wire: Operation__Output): Operation {
     cancelledBy: wire.cancelledBy,
     error: wire.error,
     notes: wire.notes,
+    failures: wire.failures,
+    untidy: wire.untidy,
     ...decodeDetails(wire),
   };
 }
@@ -53,7 +57,7 @@ export function decodeOperation(wire: Operation__Output): Operation {
 function decodeDetails(wire: Operation__Output): OperationDetails {
   switch (wire.variant) {
     case 'move':
-      return { kind: 'move', move: decodeDataMove(required(wire.move, 'Operation.move')) };
+      return { kind: 'move', move: decodeMoveWork(required(wire.move, 'Operation.move')) };
     default:
       throw malformed('Operation.variant', 'is missing');
   }

@@ -43,7 +43,7 @@ import type { Place } from '../network/network.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import type { Scope } from '../world.ts';
-import type { MoverDependencies } from '../../../manager/data_moves/mover.ts';
+import type { MoveDependencies } from '../../../manager/data_moves/attempt.ts';
 
 /** So the switch comes in the middle of a history, if its nodes list their features. */
 const COMPACT_LOG_TASKS = 6;
@@ -76,7 +76,7 @@ export interface ManagerDependencies {
   /** Absent: this manager watches no hosts. */
   readonly sendProbe?: SendProbe;
   /** Absent: this manager moves no volumes. */
-  readonly moveSteps?: MoverDependencies['steps'];
+  readonly moveSteps?: MoveDependencies['steps'];
   readonly makeTransport: () => Transport;
   readonly transfers: Transfers;
   readonly wrap: (store: StateMachine) => StateMachine;

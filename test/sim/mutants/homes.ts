@@ -1,7 +1,7 @@
 // Defects that lose data, at least one for each rule of data. The operator's histories show them.
 import { BackupMaker } from '../../../manager/backup/service.ts';
 import { ServiceCalls } from '../../../manager/control/calls/services.ts';
-import { Attempt } from '../../../manager/data_moves/attempt.ts';
+import { MoveAttempt } from '../../../manager/data_moves/attempt.ts';
 import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/commit/transaction.ts';
@@ -138,8 +138,8 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     seed: 4,
     hasOperator: true,
     breakIt: () =>
-      patch(Attempt.prototype, 'pass', (original) => {
-        return function pass(this: Attempt, isFinal: boolean, bytes: number) {
+      patch(MoveAttempt.prototype, 'pass', (original) => {
+        return function pass(this: MoveAttempt, isFinal: boolean, bytes: number) {
           return isFinal ? Promise.resolve(1) : Reflect.apply(original, this, [isFinal, bytes]);
         } as Method;
       }),

@@ -1,11 +1,12 @@
 // The rows that clients were promised, and the checks that servers have them. It looks at disks and containers, and asks
 // the store only which tasks a person's command has ended. It knows nothing of marks or homes.
 import { copyOn } from '../../../manager/homes/records.ts';
+import { changedOperation } from '../../../manager/operations/records.ts';
 import type { Commit, ReadView } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { taskSpecOf } from '../../../shared/model/task_spec.ts';
-import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import type { MoveRoute } from '../../../shared/model/volumes/data_move.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import type { Fleet } from '../fleet.ts';
@@ -151,15 +152,11 @@ export class Ledger {
 
   /** Every manager may call this for the same commit. */
   follow({ changes }: Commit): void {
-    for (const { table, action, object } of changes) {
-      if (
-        table === 'volume' &&
-        action === 'update' &&
-        object.move?.phase === 'done' &&
-        !this.moves.has(object.id)
-      ) {
-        this.moves.add(object.id);
-        this.moved(object.move);
+    for (const change of changes) {
+      const operation = change.action === 'update' ? changedOperation(change) : undefined;
+      if (operation?.kind === 'move' && operation.state === 'done' && !this.moves.has(operation.id)) {
+        this.moves.add(operation.id);
+        this.moved(operation.move);
       }
     }
   }
@@ -275,7 +272,7 @@ export class Ledger {
     account.files = files;
   }
 
-  private moved({ names, from, to }: DataMove): void {
+  private moved({ names, from, to }: MoveRoute): void {
     for (const account of names.map((name) => this.of(name))) {
       const files = this.hostOf(to.nodeId)?.containers.data.visible.get(account.name);
       const holder = this.holderOf(account);

@@ -28,7 +28,7 @@ export class VolumeCommands {
 
   async cancelMove(name: string): Promise<void> {
     await this.terminal.type(`volume move --cancel ${name}`, ({ control }) =>
-      control.cancelDataMove({ ref: name }, localContext()),
+      control.cancelDataMove({ ref: name, author: 'operator' }, localContext()),
     );
   }
 

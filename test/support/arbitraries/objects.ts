@@ -36,7 +36,7 @@ import type {
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../../shared/model/task.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
-import type { DataMove } from '../../../shared/model/volumes/data_move.ts';
+import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
 import {
@@ -473,6 +473,16 @@ export const dataMove: Arbitrary<DataMove> = record<DataMove>({
   untidy: fc.array(id),
 });
 
+const moveWork = record<MoveWork>({
+  names: fc.array(text),
+  from: moveEnd,
+  to: moveEnd,
+  phase: fc.constantFrom('copying', 'stopping', 'syncing', 'switching'),
+  since: fc.maxSafeNat(),
+  sealedRound: fc.nat(),
+  setAside: fc.array(text),
+});
+
 export const volume: Arbitrary<Volume> = record<Volume>(
   {
     id,
@@ -566,9 +576,14 @@ export const operationFields = {
   error: text,
   notes: fc.array(text),
 } as const;
-const storedOperation = { ...operationFields, turn: fc.maxSafeNat() };
+const storedOperation = {
+  ...operationFields,
+  turn: fc.maxSafeNat(),
+  failures: fc.nat(),
+  untidy: fc.array(id),
+};
 const operation = fc.oneof(
-  record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: dataMove }),
+  record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: moveWork }),
 );
 
 /** The arbitrary of each table's objects. */

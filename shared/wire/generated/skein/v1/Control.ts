@@ -55,14 +55,14 @@ import type { UpdateSecretRequest as _skein_v1_UpdateSecretRequest, UpdateSecret
 import type { UpdateServiceRequest as _skein_v1_UpdateServiceRequest, UpdateServiceRequest__Output as _skein_v1_UpdateServiceRequest__Output } from '../../skein/v1/UpdateServiceRequest.ts';
 
 export interface ControlClient extends grpc.Client {
-  CancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CancelDataMove(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CancelDataMove(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  cancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  cancelDataMove(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  cancelDataMove(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  cancelDataMove(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_CancelOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  CancelDataMove(argument: _skein_v1_CancelOperationRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_CancelOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  cancelDataMove(argument: _skein_v1_CancelOperationRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
   CancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   CancelOperation(argument: _skein_v1_CancelOperationRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -491,7 +491,7 @@ export interface ControlClient extends grpc.Client {
 }
 
 export interface ControlHandlers extends grpc.UntypedServiceImplementation {
-  CancelDataMove: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
+  CancelDataMove: grpc.handleUnaryCall<_skein_v1_CancelOperationRequest__Output, _skein_v1_Empty>;
   
   CancelOperation: grpc.handleUnaryCall<_skein_v1_CancelOperationRequest__Output, _skein_v1_Empty>;
   
@@ -592,7 +592,7 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface ControlDefinition extends grpc.ServiceDefinition {
-  CancelDataMove: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  CancelDataMove: MethodDefinition<_skein_v1_CancelOperationRequest, _skein_v1_Empty, _skein_v1_CancelOperationRequest__Output, _skein_v1_Empty__Output>
   CancelOperation: MethodDefinition<_skein_v1_CancelOperationRequest, _skein_v1_Empty, _skein_v1_CancelOperationRequest__Output, _skein_v1_Empty__Output>
   CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   CountNodes: MethodDefinition<_skein_v1_Empty, _skein_v1_NodeCounts, _skein_v1_Empty__Output, _skein_v1_NodeCounts__Output>

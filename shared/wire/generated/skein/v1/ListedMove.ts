@@ -8,6 +8,7 @@ export interface ListedMove {
   'move'?: (_skein_v1_DataMove | null);
   'progress'?: (_skein_v1_MoveProgress | null);
   'starting'?: (string)[];
+  'waitsFor'?: (string);
   '_progress'?: "progress";
 }
 
@@ -16,5 +17,6 @@ export interface ListedMove__Output {
   'move': (_skein_v1_DataMove__Output | null);
   'progress'?: (_skein_v1_MoveProgress__Output | null);
   'starting': (string)[];
+  'waitsFor': (string);
   '_progress'?: "progress";
 }

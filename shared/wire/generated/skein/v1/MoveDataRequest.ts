@@ -7,7 +7,9 @@ export interface MoveDataRequest {
   'from'?: (string);
   'to'?: (string);
   'drainMs'?: (number | string | Long);
+  'author'?: (string);
   '_drainMs'?: "drainMs";
+  '_author'?: "author";
 }
 
 export interface MoveDataRequest__Output {
@@ -15,5 +17,7 @@ export interface MoveDataRequest__Output {
   'from': (string);
   'to': (string);
   'drainMs'?: (number);
+  'author'?: (string);
   '_drainMs'?: "drainMs";
+  '_author'?: "author";
 }

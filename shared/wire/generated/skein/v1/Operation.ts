@@ -2,7 +2,7 @@
 
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
 import type { OperationState as _skein_v1_OperationState, OperationState__Output as _skein_v1_OperationState__Output } from '../../skein/v1/OperationState.ts';
-import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from '../../skein/v1/DataMove.ts';
+import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from '../../skein/v1/MoveWork.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Operation {
@@ -17,7 +17,9 @@ export interface Operation {
   'cancelledBy'?: (string);
   'error'?: (string);
   'notes'?: (string)[];
-  'move'?: (_skein_v1_DataMove | null);
+  'failures'?: (number);
+  'untidy'?: (string)[];
+  'move'?: (_skein_v1_MoveWork | null);
   'variant'?: "move";
 }
 
@@ -33,6 +35,8 @@ export interface Operation__Output {
   'cancelledBy': (string);
   'error': (string);
   'notes': (string)[];
-  'move'?: (_skein_v1_DataMove__Output | null);
+  'failures': (number);
+  'untidy': (string)[];
+  'move'?: (_skein_v1_MoveWork__Output | null);
   'variant'?: "move";
 }
