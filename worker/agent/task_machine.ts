@@ -3,13 +3,22 @@ import { isOneOff } from '../../shared/api/one_off.ts';
 import { DEFAULT_STOP_GRACE_MS } from '../../shared/model/container.ts';
 import { firstSpecOf, hasDomains } from '../../shared/model/networks/domains.ts';
 import { requestWaitMs } from '../../shared/model/networks/entry.ts';
-import { type ContainerTask, isTerminal, type TaskState, type TaskStatus } from '../../shared/model/task.ts';
+import {
+  type ContainerTask,
+  isTerminal,
+  type Task,
+  type TaskState,
+  taskStateRank,
+  type TaskStatus,
+} from '../../shared/model/task.ts';
 
 /** What is under way now. The reported state says how far the task has come. */
 export type Stage =
   | 'idle'
   | 'preparing'
   | 'prepared'
+  /** Its data is checked for the last time, and gets its mark. */
+  | 'claiming'
   | 'starting'
   | 'checking'
   | 'running'
@@ -48,6 +57,8 @@ export interface TaskMachine {
   /** What to report when the network is released; undefined when it was reported already. */
   readonly outcome: Report | undefined;
   readonly terms: EndTerms;
+  /** It claims its data before the start. A task that is only ready must not, because a mark says that it may have written. */
+  readonly hasData: boolean;
   /** Every node of its networks has confirmed that it sends no new connections. */
   readonly isDrained: boolean;
   /** The kernel drops new connections. */
@@ -87,9 +98,10 @@ export type TaskEvent =
   | { readonly kind: 'progressed'; readonly message: string }
   /** Its data is missing, older or another. An empty reason: the data is there now. */
   | { readonly kind: 'awaits-data'; readonly reason: string }
-  | { readonly kind: 'prepared' }
+  | { readonly kind: 'prepared'; readonly hasData?: boolean }
+  | { readonly kind: 'claimed' }
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
-  | ({ readonly kind: 'prepare-failed' | 'start-failed' } & Failure)
+  | ({ readonly kind: 'prepare-failed' | 'claim-failed' | 'start-failed' } & Failure)
   /** A hook after the start has failed, and is tried again. */
   | { readonly kind: 'hook-retried'; readonly error: string }
   /** The stop signal waits for guests or hooks. */
@@ -131,6 +143,7 @@ export type TaskAction =
       readonly kind:
         | 'prepare'
         | 'abort-prepare'
+        | 'claim'
         | 'start'
         | 'check-health'
         | 'stop'
@@ -161,12 +174,18 @@ export function desiredOnNode(task: ContainerTask): TaskState {
   return isOneOff(task) && task.desiredState === 'running' ? 'ready' : task.desiredState;
 }
 
+/** True if a task with marks ends before its start. Its report names no container, so that the leader makes no home for it. */
+export function endsUnstarted({ data, status }: Task, state: TaskState): boolean {
+  return data !== undefined && isTerminal(state) && taskStateRank(status.state) < taskStateRank('starting');
+}
+
 export function newMachine(state: TaskState, desired: TaskState, terms: EndTerms): TaskMachine {
   return {
     stage: 'idle',
     state,
     desired,
     terms,
+    hasData: false,
     removed: false,
     outcome: undefined,
     isHealthy: true,

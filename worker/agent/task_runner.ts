@@ -17,7 +17,7 @@ import {
 } from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
-import { dataUserOf } from '../volume/marks/kept.ts';
+import { dataUserOf, hasData } from '../volume/marks/kept.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
 import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
@@ -26,6 +26,7 @@ import { TaskEvents } from './task_events.ts';
 import { runPostStart, runPreStop } from './task_hooks.ts';
 import {
   desiredOnNode,
+  endsUnstarted,
   endTermsOf,
   type Failure,
   type Report,
@@ -207,13 +208,16 @@ export class TaskRunner {
         this.timer = dependencies.clock.after(action.afterMs, () => this.dispatch({ kind: action.event }));
         break;
       case 'prepare':
-        this.work(this.prepare(), { kind: 'prepared' }, (failure) => ({
+        this.work(this.prepare(), { kind: 'prepared', hasData: hasData(this.current) }, (failure) => ({
           kind: 'prepare-failed',
           ...failure,
         }));
         break;
       case 'abort-prepare':
         this.preparing.abort(new Error('the task was told to end'));
+        break;
+      case 'claim':
+        this.work(this.claim(), { kind: 'claimed' }, (failure) => ({ kind: 'claim-failed', ...failure }));
         break;
       case 'start':
         this.health ??= this.findHealth();
@@ -251,7 +255,7 @@ export class TaskRunner {
   }
 
   private async prepare(): Promise<void> {
-    const { marks, node } = this.dependencies;
+    const { marks } = this.dependencies;
     // First of all, because a mount creates a volume or folder that is missing.
     await marks.awaitData(this.current.data ?? [], this.preparing.signal, (reason) =>
       this.dispatch({ kind: 'awaits-data', reason }),
@@ -267,6 +271,10 @@ export class TaskRunner {
     this.warnings = warnings;
     this.shown.created();
     await this.dependencies.awaitData(this.current, this.preparing.signal);
+  }
+
+  private async claim(): Promise<void> {
+    const { marks, node } = this.dependencies;
     await marks.claim(dataUserOf(this.current, node()));
   }
 
@@ -397,7 +405,7 @@ export class TaskRunner {
       ...(unhealthy && { unhealthy }),
       ...(unready && { unready }),
       ...(exposedPort !== undefined && { exposedPort }),
-      ...(info === undefined
+      ...(info === undefined || endsUnstarted(this.current, state)
         ? {}
         : { container: { containerId: info.id, pid: info.pid, exitCode: info.exit?.code ?? 0 } }),
     };

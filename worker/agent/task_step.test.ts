@@ -46,6 +46,34 @@ const exited = (code: number, oomKilled = false): TaskEvent => ({
   error: '',
 });
 
+describe('a task with data', () => {
+  const READY: readonly TaskEvent[] = [
+    { kind: 'assigned', desired: 'ready' },
+    { kind: 'prepared', hasData: true },
+  ];
+
+  it('claims it only when it is to start', () => {
+    expect(transcript('ready', [...READY, ASSIGNED, { kind: 'claimed' }]).slice(1)).toEqual([
+      'prepared -> report ready [prepared]',
+      'assigned(running) -> claim [claiming]',
+      'claimed -> report starting, start [starting]',
+    ]);
+  });
+
+  it('does not start if it is told to end during the claim', () => {
+    expect(transcript('ready', [...READY, ASSIGNED, SHUTDOWN, { kind: 'claimed' }]).at(-1)).toBe(
+      'claimed -> finish within 0 ms [finishing]',
+    );
+  });
+
+  it('is rejected if the data has changed since it was prepared', () => {
+    const failure: TaskEvent = { kind: 'claim-failed', error: 'gone' };
+    expect(transcript('ready', [...READY, ASSIGNED, failure, ...FREED]).at(-1)).toBe(
+      'detached -> report rejected "gone", release [releasing]',
+    );
+  });
+});
+
 describe('a task', () => {
   it.each(['starting', 'running'] as const)(
     'that only the leader knows as %s fails, and does not run again',

@@ -62,6 +62,8 @@ const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
   'awaits-data': ['preparing'],
   prepared: ['preparing'],
   'prepare-failed': ['preparing'],
+  claimed: ['claiming'],
+  'claim-failed': ['claiming'],
   started: ['starting'],
   'start-failed': ['starting'],
   'hook-retried': ['starting'],
@@ -101,8 +103,11 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'awaits-data':
       return { machine, actions: [dataReport(event.reason)] };
     case 'prepared':
-      return afterPrepare(machine);
+      return afterPrepare({ ...machine, hasData: event.hasData === true });
+    case 'claimed':
+      return wantsEnd(machine) ? finish(machine, SHUTDOWN) : start(machine);
     case 'prepare-failed':
+    case 'claim-failed':
       return failed(machine, { ...failureOf(event), state: 'rejected', message: 'preparing' });
     case 'started':
       return afterStart({ ...machine, isHealthy: !event.checksHealth, isReady: !event.checksReadiness });
@@ -224,12 +229,19 @@ function afterPrepare(machine: TaskMachine): Step {
 }
 
 function startIfWanted(machine: TaskMachine): Step {
-  return taskStateRank(machine.desired) < taskStateRank('running')
-    ? stay(machine)
-    : {
-        machine: { ...machine, stage: 'starting', state: 'starting' },
-        actions: [report('starting', 'starting'), { kind: 'start' }],
-      };
+  if (taskStateRank(machine.desired) < taskStateRank('running')) {
+    return stay(machine);
+  }
+  return machine.hasData
+    ? { machine: { ...machine, stage: 'claiming' }, actions: [{ kind: 'claim' }] }
+    : start(machine);
+}
+
+function start(machine: TaskMachine): Step {
+  return {
+    machine: { ...machine, stage: 'starting', state: 'starting' },
+    actions: [report('starting', 'starting'), { kind: 'start' }],
+  };
 }
 
 function afterStart(machine: TaskMachine): Step {

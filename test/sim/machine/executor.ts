@@ -11,6 +11,7 @@ import { dataUses } from '../../../shared/task_data.ts';
 import type { AssignmentDelta } from '../../../worker/agent/assignment_set.ts';
 import { earlierWriter } from '../../../worker/agent/earlier_writers.ts';
 import {
+  endsUnstarted,
   newMachine,
   type TaskAction,
   type TaskEvent,
@@ -19,7 +20,7 @@ import {
 import { keepsData } from '../../../worker/agent/stack_data.ts';
 import { step } from '../../../worker/agent/task_step.ts';
 import { Grants } from '../../../worker/volume/move/grants.ts';
-import { dataUserOf } from '../../../worker/volume/marks/kept.ts';
+import { dataUserOf, hasData } from '../../../worker/volume/marks/kept.ts';
 import { DataDisk, type Files } from './data_disk.ts';
 import { Volumes } from './volumes.ts';
 
@@ -206,6 +207,9 @@ export class Executor {
       case 'prepare':
         void this.prepare(kept);
         break;
+      case 'claim':
+        void this.claim(kept);
+        break;
       case 'start':
         this.start(kept);
         break;
@@ -268,14 +272,22 @@ export class Executor {
       while (this.awaitsData(kept)) {
         await this.clock.sleep(randomInt(this.random, 20, 50), ending.signal);
       }
-      if (isContainerTask(task)) {
-        await marks.claim(dataUserOf(task, NODE));
-      }
-      this.dispatch(task.id, { kind: 'prepared' });
+      this.dispatch(task.id, { kind: 'prepared', hasData: hasData(task) });
     } catch (error) {
       this.dispatch(task.id, { kind: 'prepare-failed', error: errorMessage(error) });
     } finally {
       this.preparing.delete(task.id);
+    }
+  }
+
+  private async claim({ task }: Kept): Promise<void> {
+    try {
+      if (isContainerTask(task)) {
+        await this.volumes.marks.claim(dataUserOf(task, NODE));
+      }
+      this.dispatch(task.id, { kind: 'claimed' });
+    } catch (error) {
+      this.dispatch(task.id, { kind: 'claim-failed', error: errorMessage(error) });
     }
   }
 
@@ -329,11 +341,12 @@ export class Executor {
   private report(kept: Kept, report: Extract<TaskAction, { kind: 'report' }>): void {
     const { kind: _kind, ...reported } = report;
     const container = { containerId: kept.task.id, pid: 1, exitCode: 0 };
-    const { errorCode: _code, ...before } = kept.task.status;
+    const { errorCode: _code, container: made, ...before } = kept.task.status;
+    const hasContainer = made !== undefined || (reported.state === 'ready' && hasData(kept.task));
     const status = {
       ...before,
       ...reported,
-      ...(reported.state === 'ready' && dataUses(kept.task).length > 0 && { container }),
+      ...(hasContainer && !endsUnstarted(kept.task, reported.state) && { container }),
       timestamp: this.clock.now(),
     };
     kept.task = { ...kept.task, status };

@@ -2,7 +2,8 @@
 import { PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import type { ContainerTask } from '../../../shared/model/task.ts';
+import type { ContainerTask, Task } from '../../../shared/model/task.ts';
+import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { dataUses, labelFlag, sourceOf } from '../../../shared/task_data.ts';
@@ -19,6 +20,10 @@ export interface DataUser {
   readonly names: readonly string[];
   /** Of the volumes that no prune may delete from now on. */
   readonly kept: readonly string[];
+}
+
+export function hasData(task: Task): boolean {
+  return containerSpecOf(task).mounts.some(sourceOf);
 }
 
 export function dataUserOf(task: ContainerTask, node: TemplateNode): DataUser {
