@@ -15,7 +15,7 @@ export interface Files {
 }
 
 export class DataDisk {
-  /** The notes of folders and of removed volumes. They are on the system's disk. */
+  /** The node's own notes. They are on the system's disk. */
   readonly noteFile = new Map<string, DataNote>();
   readonly mounted = new Map<string, Files>();
   /** What is written to the bare mount point while the disk is missing. The disk hides it again. */

@@ -1,6 +1,7 @@
 // Keeps the notes of `DataMarks` on a simulated machine, in the same places as `DiskMarkStorage`.
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { DataNote, DataSight, MarkStorage } from '../../../worker/volume/marks/api.ts';
+import { allNotes, noteOfVolume } from '../../../worker/volume/marks/volume_notes.ts';
 import type { DataDisk } from './data_disk.ts';
 
 export class SimMarkStorage implements MarkStorage {
@@ -11,21 +12,14 @@ export class SimMarkStorage implements MarkStorage {
   }
 
   async notes(): Promise<ReadonlyMap<string, DataNote>> {
-    const notes = new Map(this.disk.noteFile);
-    for (const [name, { note }] of this.disk.visible) {
-      if (note !== undefined) {
-        notes.set(name, note);
-      } else if (!isFolder(name) && notes.get(name)?.isLeft) {
-        notes.delete(name);
-      }
-    }
-    return notes;
+    return allNotes(this.disk.visible, this.disk.noteFile);
   }
 
   async look(name: string): Promise<DataSight> {
     const files = this.disk.visible.get(name);
+    const last = this.disk.noteFile.get(name);
     return {
-      note: isFolder(name) ? this.disk.noteFile.get(name) : files?.note,
+      note: isFolder(name) ? last : noteOfVolume(files, last),
       place: files && `${files.inode}`,
     };
   }
@@ -34,16 +28,12 @@ export class SimMarkStorage implements MarkStorage {
     return this.disk.visible.get(name)?.rows.length === 0;
   }
 
-  async write(name: string, note: DataNote): Promise<void> {
+  async write(name: string, { trouble, ...note }: DataNote): Promise<void> {
     const files = isFolder(name) ? undefined : this.disk.visible.get(name);
-    if (files !== undefined) {
+    if (files !== undefined && trouble === undefined && !note.isRemoved) {
       files.note = note;
     }
-    if (isFolder(name) || (files === undefined && note.isRemoved)) {
-      this.disk.noteFile.set(name, note);
-    } else {
-      this.disk.noteFile.delete(name);
-    }
+    this.disk.noteFile.set(name, note);
   }
 
   async keep(name: string): Promise<void> {

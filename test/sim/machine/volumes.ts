@@ -8,6 +8,7 @@ import { dataUses } from '../../../shared/task_data.ts';
 import type { VolumeSource } from '../../../worker/agent/volume_teller.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
+import { hides } from '../../../worker/volume/marks/volume_notes.ts';
 import type { DataDisk, Files } from './data_disk.ts';
 import { SimMarkStorage } from './mark_storage.ts';
 
@@ -68,7 +69,8 @@ export class Volumes implements VolumeSource {
       return false;
     }
     visible.delete(name);
-    if (files.note !== undefined) {
+    const last = noteFile.get(name);
+    if (files.note !== undefined && !(last && hides(files.note, last))) {
       noteFile.set(name, { ...files.note, isRemoved: true });
     }
     this.changed();

@@ -1,5 +1,6 @@
 // `swarm backup`, and `swarm restore` of that older state after the loss of all managers.
 import { replaceManagers } from '../../../manager/backup/restore.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { joinedNode } from '../fleet.ts';
 import type { Files } from '../machine/data_disk.ts';
 import type { SavedState } from '../machine/manager_process.ts';
@@ -100,6 +101,6 @@ export class StateCommands {
       ...this.hosts.vacancies.map(({ machine }) => machine),
     ];
     const disk = machines.find((one) => one?.data.has(name, files))?.data;
-    return (files?.note ?? disk?.noteFile.get(name))?.mark.id;
+    return (isFolder(name) ? disk?.noteFile.get(name) : files?.note)?.mark.id;
   }
 }

@@ -13,6 +13,8 @@ export interface DataNote {
   readonly isLeft?: true;
   /** A person has deleted the volume. The note stays, so that the leader does not take that for a missing disk. */
   readonly isRemoved?: true;
+  /** Never stored. The volume that has this mark is absent, or another one hides it. */
+  readonly trouble?: 'missing' | 'other';
 }
 
 /** What the node has under a name now. */

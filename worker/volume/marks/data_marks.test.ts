@@ -138,7 +138,21 @@ describe('a volume', () => {
     expect(await states()).toEqual(['data removed']);
     await start(expected('data', 'any', mark(1, 'b')));
     unmount(join(root, 'volumes'));
-    expect(await states()).toEqual([]);
+    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(1, 'b'), state: 'missing' }]);
+  });
+
+  it('is not taken for the last one if a later generation began while its disk was away', async () => {
+    const mount = unmount(join(root, 'volumes'));
+    boot();
+    await create();
+    await start(expected('data', 'any', mark(2)));
+    mount();
+    boot();
+    expect(await marks.check(expected('data'))).toBe('other');
+    expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('other');
+    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(2), state: 'other' }]);
+    await volumes.remove('data');
+    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(2), state: 'missing' }]);
   });
 
   it('has no mark under another name, and no prune deletes either', async () => {

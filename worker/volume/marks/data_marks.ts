@@ -88,7 +88,7 @@ export class DataMarks implements Startable {
   }
 
   /**
-   * Call it when the container has its mounts, and before it starts. The marks are on the disk when it resolves.
+   * Call it right before the start, because a mark says that a task may have written. It is on the disk when this resolves.
    * @throws SkeinError `data-changed` if the data has gone since the wait
    */
   async claim(user: DataUser): Promise<void> {
@@ -219,7 +219,7 @@ export class DataMarks implements Startable {
   private async noteIfEmpty(name: string): Promise<void> {
     const { storage } = this.dependencies;
     const note = (await storage.notes()).get(name);
-    if (note === undefined || note.wasEmpty) {
+    if (note === undefined || note.wasEmpty || note.trouble !== undefined) {
       return;
     }
     const isEmpty = !hasChangedPlace(await storage.look(name)) && (await storage.isEmpty(name));
@@ -237,14 +237,14 @@ export class DataMarks implements Startable {
     this.changed();
   }
 
-  private stateOf(name: string, { isLeft, isRemoved }: DataNote): NodeMark['state'] {
-    if (isLeft) {
+  private stateOf(name: string, note: DataNote): NodeMark['state'] {
+    if (note.isLeft) {
       return 'left';
     }
-    if (isRemoved) {
+    if (note.isRemoved) {
       return 'removed';
     }
-    const trouble = this.troubles.get(name);
+    const trouble = note.trouble ?? this.troubles.get(name);
     return trouble === 'missing' || trouble === 'other' ? trouble : 'current';
   }
 

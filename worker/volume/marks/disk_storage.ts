@@ -1,5 +1,5 @@
-// Keeps the notes on this node's disk. A volume's note is in its record. skein writes nothing into a bound folder, so that
-// note is in a file of the root.
+// Keeps the notes on this node's disk. A volume's note is in its record, and a file of the root has a copy. skein writes
+// nothing into a bound folder, so that note is only in the file.
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../../../shared/log.ts';
@@ -11,6 +11,7 @@ import { hasEntries, storageAt } from '../folder_facts.ts';
 import type { LocalVolumes } from '../local_volumes.ts';
 import type { DataNote, DataSight, MarkStorage } from './api.ts';
 import { NoteFile } from './note_file.ts';
+import { allNotes, hides, noteOfVolume } from './volume_notes.ts';
 
 export class DiskMarkStorage implements MarkStorage {
   private readonly volumes: LocalVolumes;
@@ -23,23 +24,18 @@ export class DiskMarkStorage implements MarkStorage {
     this.volumes = dependencies.volumes;
     this.file = new NoteFile(dependencies, { path: join(options.root, 'data-marks.json') });
     this.volumes.onRemoved(async ({ name, note }) => {
-      if (note !== undefined) {
+      const last = (await this.file.all()).get(name);
+      if (note !== undefined && !(last && hides(note, last))) {
         await this.file.put(name, { ...note, isRemoved: true });
       }
     });
   }
 
   async notes(): Promise<ReadonlyMap<string, DataNote>> {
-    const notes = new Map(await this.file.all());
-    for (const { name, note } of await this.volumes.list()) {
-      if (note !== undefined) {
-        notes.set(name, note);
-      } else if (notes.get(name)?.isLeft) {
-        // This volume is new, and the left one is gone.
-        notes.delete(name);
-      }
-    }
-    return notes;
+    return allNotes(
+      new Map((await this.volumes.list()).map((one) => [one.name, one])),
+      await this.file.all(),
+    );
   }
 
   async look(name: string): Promise<DataSight> {
@@ -49,7 +45,10 @@ export class DiskMarkStorage implements MarkStorage {
     const volume = await this.volumes.find(name);
     const place = volume && (await placeOf(volume.mountpoint));
     // The files of a volume with a file system are only there while it is mounted.
-    return { note: volume?.note, place: place !== undefined && hasFileSystem(volume) ? '' : place };
+    return {
+      note: noteOfVolume(volume, (await this.file.all()).get(name)),
+      place: place !== undefined && hasFileSystem(volume) ? '' : place,
+    };
   }
 
   async isEmpty(name: string): Promise<boolean> {
@@ -61,11 +60,10 @@ export class DiskMarkStorage implements MarkStorage {
     return (await stat(path)).isDirectory() && !(await hasEntries(path));
   }
 
-  async write(name: string, note: DataNote): Promise<void> {
-    if (!isFolder(name)) {
-      const isStored = await this.volumes.annotate(name, { note });
-      await this.file.put(name, !isStored && note.isRemoved ? note : undefined);
-    } else if (note.isLeft || (await storageAt(name)) === 'local') {
+  async write(name: string, { trouble, ...note }: DataNote): Promise<void> {
+    if (!isFolder(name) && trouble === undefined && !note.isRemoved) {
+      await this.annotate(name, note);
+    } else if (!isFolder(name) || note.isLeft || (await storageAt(name)) === 'local') {
       await this.file.put(name, note);
     }
   }
@@ -74,6 +72,17 @@ export class DiskMarkStorage implements MarkStorage {
     const volume = await this.volumes.find(name);
     if (volume !== undefined && volume.note === undefined && !volume.isWritten) {
       await this.volumes.annotate(name, { isWritten: true });
+    }
+  }
+
+  /** In this order, a power cut cannot leave a copy with an earlier mark, which would make the volume look like another. */
+  private async annotate(name: string, note: DataNote): Promise<void> {
+    const last = (await this.file.all()).get(name);
+    if (last !== undefined && hides(note, last)) {
+      await this.file.put(name, undefined);
+    }
+    if (await this.volumes.annotate(name, { note })) {
+      await this.file.put(name, note);
     }
   }
 }

@@ -34,7 +34,7 @@ export function troubleOf(
     if (note.isLeft) {
       return 'older';
     }
-    if (note.formerPlaces?.includes(sight.place)) {
+    if (note.trouble === 'other' || note.formerPlaces?.includes(sight.place)) {
       return 'other';
     }
     return hasChangedPlace(sight) && isEmpty && !note.wasEmpty ? 'missing' : undefined;

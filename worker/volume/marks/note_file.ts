@@ -1,8 +1,9 @@
-// One file with the notes that no volume's record can hold: those of bound folders, and those of removed volumes.
+// One file with the notes of bound folders and of removed volumes, and a copy of each other volume's note.
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import { writeDurably } from '../../../shared/durable_file.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { readIfThere } from '../volume_records.ts';
 import type { DataNote } from './api.ts';
 import { readNote } from './read_note.ts';
@@ -39,7 +40,9 @@ export class NoteFile {
       }
       if (note !== undefined) {
         next.set(name, note);
-        const ofItsKind = [...next].filter(([, other]) => other.isRemoved === note.isRemoved);
+        const ofItsKind = [...next].filter(
+          ([key, other]) => other.isRemoved === note.isRemoved && isFolder(key) === isFolder(name),
+        );
         for (const [oldest] of ofItsKind.slice(0, -MAX_NOTES)) {
           next.delete(oldest);
         }
