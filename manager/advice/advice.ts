@@ -16,6 +16,7 @@ import {
   giveUpWay,
   globalsOf,
   isActive,
+  mayPin,
   otherNodes,
   targetOf,
   withGlobals,
@@ -90,7 +91,11 @@ export function troubleWays(sources: AdviceSources, home: Site, names: readonly 
   const present = `give up what was written last, and go on with the files that ${home.hostname} has now, with`;
   const giveUp = giveUpWay(all);
   const goOn = way('give-up', present, [...pins, ...giveUp.commands]);
-  return [back, ...rescueWays(on), goOn, ...(pins.length === 0 ? [] : [giveUp])];
+  if (pins.length === 0) {
+    return [back, ...rescueWays(on), goOn];
+  }
+  const mayGoOn = on.tasks.every((task) => mayPin(on.view, task, home));
+  return [back, ...rescueWays(on), ...(mayGoOn ? [goOn] : []), giveUp];
 }
 
 function returnText({ view, home }: Case, trouble: DataTrouble): string {
@@ -141,29 +146,36 @@ export function choiceWays(view: ReadView, task: Task, data: readonly Whereabout
   const [first] = homes;
   const apart = homes.find(({ site }) => site.nodeId !== first?.site.nodeId);
   const together = apart && moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
-  // A constraint that the service has already chooses nothing, and may exclude the other node.
-  const forks = homeClaims(view, task)
-    .map(({ name }) =>
-      bindingCopies(view, name).filter((copy) => writerOf(copy, task.serviceName) !== undefined),
-    )
-    .find((own) => own.length > 1);
-  if (forks !== undefined && constraintsOf(task).length > 0) {
-    return forks.map((site) =>
-      way('choose', `go on with the data on ${site.hostname} by`, [
-        pinCommand(
-          view,
-          task,
-          site,
-          forks.find((one) => one !== site),
-        ),
-      ]),
-    );
+  const forked = forkWays(view, task);
+  if (forked.length > 0) {
+    return forked;
   }
   const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
   const join = data.some(({ hasMovedOn }) => hasMovedOn)
     ? [way('return', 'let the host with the newer copy join')]
     : [];
   return [...join, ...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
+}
+
+/** For data with several homes of one service. Empty if there is none, or if any constraint that names one would do. */
+function forkWays(view: ReadView, task: Task): readonly Way[] {
+  const homesOf = (name: string) =>
+    bindingCopies(view, name).filter((copy) => writerOf(copy, task.serviceName) !== undefined);
+  const name = homeClaims(view, task).find((claim) => homesOf(claim.name).length > 1)?.name;
+  const forks = name === undefined ? [] : homesOf(name);
+  const isAlone = forks.every((site) => mayPin(view, task, site));
+  // A constraint that the service has already chooses nothing, and may exclude the other node.
+  if (name === undefined || (isAlone && constraintsOf(task).length === 0)) {
+    return [];
+  }
+  return forks.map((site) => {
+    const others = forks.filter((one) => one !== site);
+    const releases = others.map(
+      (other) => `skein volume release --node ${referenceOf(view, other)} ${shellWord(name)}`,
+    );
+    const commands = isAlone ? [pinCommand(view, task, site, others[0])] : releases;
+    return way('choose', `go on with the data on ${site.hostname} by`, commands);
+  });
 }
 
 /** For a task whose earlier writer of shared storage is silent. */
@@ -219,8 +231,9 @@ export function releasedWays(
   const removals = old
     .filter(({ site }) => site.nodeId === old[0]?.site.nodeId)
     .map(({ name, site }) => removalWay(view, name, site));
+  const back = way('copy', 'return to the data with', [pinCommand(view, task, released)]);
   return [
-    way('copy', 'return to the data with', [pinCommand(view, task, released)]),
+    ...(mayPin(view, task, released) ? [back] : []),
     {
       kind: 'give-up',
       text: `begin empty: ${removals.map(({ text }) => text).join(', and ')}`,
@@ -292,13 +305,14 @@ function namedCopyWays(on: Case): readonly Way[] {
   return spare === undefined ? [] : [copyWay(on, spare)];
 }
 
-/** The nodes that take tasks, and have a copy of each name. */
+/** The nodes that take tasks, have a copy of each name, and may be named in a constraint. */
 function wholeSpares(on: Case): readonly Site[] {
-  const { view, home, names } = on;
+  const { view, home, names, tasks } = on;
   return sparesOf(on, names[0] ?? '', home).filter(
     (site) =>
       site.hostname !== home.hostname &&
       isActive(view, site) &&
+      tasks.every((task) => mayPin(view, task, site)) &&
       names.every((name) => sparesOf(on, name, home).some(({ nodeId }) => nodeId === site.nodeId)),
   );
 }

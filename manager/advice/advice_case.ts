@@ -17,8 +17,9 @@ import {
 } from './words/advice_commands.ts';
 import { cargoOf } from '../data_moves/plan/move_plan.ts';
 import { activeMoveOf } from '../operations/move_records.ts';
+import { homeClaims } from '../homes/claims.ts';
 import { globalServers } from '../homes/global_servers.ts';
-import { nextTask } from '../homes/next_task.ts';
+import { nextTask, nextTasks } from '../homes/next_task.ts';
 import { bindingCopies, copyOn } from '../homes/records.ts';
 import type { SpareSources } from '../homes/spares.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
@@ -98,6 +99,17 @@ function followCommands(on: Case, target: Site | undefined): readonly string[] {
   return target === undefined
     ? []
     : globalsOf(on).map((service) => pinCommand(on.view, nextTask(on.view, service, 1), target));
+}
+
+/** A constraint binds all replicas. So one that names this node would give up the homes that the others have elsewhere. */
+export function mayPin(view: ReadView, task: Task, { nodeId }: Site): boolean {
+  const service = view.get('service', task.serviceId);
+  const own = homeClaims(view, task).map(({ name }) => name);
+  return (service === undefined ? [] : nextTasks(view, service))
+    .flatMap((other) => homeClaims(view, other))
+    .filter(({ name, isPerSlot }) => isPerSlot && !own.includes(name))
+    .flatMap(({ name }) => bindingCopies(view, name))
+    .every((copy) => copy.nodeId === nodeId);
 }
 
 /** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */

@@ -464,3 +464,35 @@ it('a move keeps the time at which the data began, a restore has none, and a rel
   await scene.type('skein volume release data');
   expect(await beganAt()).toBeGreaterThan(first ?? Number.NaN);
 });
+
+describe('a constraint would give up the home of another replica', () => {
+  let home: string;
+  let free: string;
+  beforeEach(async () => {
+    await scene.create('db', {
+      ...using(['data-{{.Task.Slot}}']),
+      mode: { kind: 'replicated', replicas: 2 },
+    });
+    await scene.pass();
+    [home = ''] = Object.keys(scene.copies('data-1'));
+    free = ['n1', 'n2', 'n3'].find((id) => !scene.where().includes(id)) ?? '';
+  });
+
+  it('so the way to an old copy is not offered', async () => {
+    await scene.type(`skein volume move data-1 ${free}`);
+    await scene.setNode(free, { availability: 'drain' });
+    await scene.pass();
+    await scene.setNode(free, { state: 'down' });
+    expect([scene.copies('data-1')[home], kinds()]).toEqual(['left', ['return', 'give-up']]);
+  });
+
+  it('so a release chooses between two histories', async () => {
+    const other = scene.copies('data-2');
+    await scene.fork('data-1', home, free);
+    await scene.endAll('db', 'failed');
+    await scene.pass();
+    await scene.type(...commandsIn(await scene.waits(), `the data on ${free}`).slice(0, 1));
+    expect(scene.copies('data-1')).toEqual({ [home]: 'left', [free]: 'home' });
+    expect([scene.copies('data-2'), scene.running('db').length]).toEqual([other, 2]);
+  });
+});

@@ -6,7 +6,8 @@ import { readSettings } from '../../daemon/api/backups/json.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
-import { copiesOf } from '../../manager/homes/records.ts';
+import { copiesOf, putCopy } from '../../manager/homes/records.ts';
+import { siteOf } from '../../manager/homes/whereabouts.ts';
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
@@ -87,6 +88,15 @@ export class DataScene extends OperatedLoops {
 
   copies(name = 'data'): Readonly<Record<string, string>> {
     return Object.fromEntries(copiesOf(this.store.view, name).map(({ nodeId, state }) => [nodeId, state]));
+  }
+
+  /** Gives the data a second home, as when a restored state learns too late of a newer copy. */
+  async fork(name: string, from: string, to: string): Promise<void> {
+    await this.store.update((tx) => {
+      for (const home of copiesOf(tx, name).filter(({ nodeId }) => nodeId === from)) {
+        putCopy(tx, name, { ...home, ...siteOf(tx, to) });
+      }
+    });
   }
 
   /** What `service ps` says of the tasks that wait for data. */
