@@ -13,7 +13,7 @@ import { learnMark } from './learn_marks.ts';
 import { confirmed, expectedOf, managersKnowMarks, withMark } from './marks.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, putCopy, usersOn } from './records.ts';
 import { recordsOn } from './release.ts';
-import type { HomeWriter } from './settle.ts';
+import { type HomeWriter, settleLate } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 const TROUBLE_OF_STATE: Partial<Record<NodeMark['state'], DataTrouble>> = {
@@ -42,6 +42,12 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
   // The last report of a node that is down may be that of a host which has joined again since.
   if (told !== undefined && tx.get('node', nodeId)?.status.state !== 'down') {
     learnMark(on, nodeId, told);
+  }
+  const plan = copyOn(tx, name, nodeId);
+  // A power cut may have erased the node's memory of the start, but not the mark.
+  const isMarked = told?.state !== 'left' && isSameMark(told?.mark, plan?.nextMark);
+  if (plan?.state === 'planned' && isMarked && usersOn(tx, name, nodeId).length === 0) {
+    settleLate(tx, name, plan);
   }
   const copy = copyOn(tx, name, nodeId);
   if (copy?.state !== 'home' || copy.storage !== 'local') {
@@ -128,6 +134,9 @@ function troubleOf(
   }
   if (told === undefined || told.state === 'removed') {
     return isThere ? 'other' : 'missing';
+  }
+  if (told.state === 'missing') {
+    return 'missing';
   }
   return isEarlierMark(told.mark, mark) ? 'older' : 'other';
 }

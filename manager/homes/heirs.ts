@@ -4,7 +4,7 @@ import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import { isJob } from '../../shared/model/job.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { type Copy, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
+import { type Copy, markOf, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { type Claim, flagOf, homeClaims } from './claims.ts';
 import { bindingCopies, putCopy, writerOf } from './records.ts';
@@ -18,7 +18,9 @@ export function homesOf(view: ReadView, task: Task, claim: Claim, spec: ServiceS
   const own = homes.filter((copy) => writerOf(copy, task.serviceName) !== undefined);
   const isServer = !isJob(spec.mode) && flagOf(SHARED_WRITES_LABEL, claim, spec) !== true;
   const isHeir = STACK_LABEL in task.labels || (isServer && homes.some(({ isDatabase }) => isDatabase));
-  const inherits = own.length === 0 && role === 'writer' && isHeir && homes.length === 1;
+  // Two homes with one id are two histories of one piece of data. The heir inherits the choice between them.
+  const ids = new Set(homes.map((home) => markOf(home)?.id ?? home.nodeId));
+  const inherits = own.length === 0 && role === 'writer' && isHeir && ids.size === 1;
   return inherits ? homes.filter((home) => isOrphan(view, home, spec)) : own;
 }
 

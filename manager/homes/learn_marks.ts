@@ -36,7 +36,9 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
   );
   // On a home's own node, another mark is of a disk that has returned and hides it. Only a restored record is outdated.
   const isHidden = own?.state === 'home' && own.restoredAt === undefined;
-  if (newest === undefined || told.state !== 'current' || isHidden) {
+  // A restored state also believes a node that cannot see its copy now. Other states know why such a copy has no record.
+  const exists = told.state === 'current' || (isOutOfSight(told) && newest?.restoredAt !== undefined);
+  if (newest === undefined || !exists || isHidden) {
     return;
   }
   if (mark.generation >= generationOf(newest)) {
@@ -111,6 +113,10 @@ function isOutdated({ tx, places }: HomeWriter, name: string, home: Copy): boole
     tx.get('node', nodeId) === undefined ||
     (told?.state === 'left' && isSameMark(told.mark, markOf(home)))
   );
+}
+
+function isOutOfSight({ state }: NodeMark): boolean {
+  return state === 'missing' || state === 'other';
 }
 
 function generationOf(copy: Copy): number {

@@ -132,12 +132,18 @@ export function noteStart(on: HomeWriter, task: Task): void {
   for (const { name, isWritten } of dataUses(task)) {
     const copy = copyOn(tx, name, task.nodeId);
     if (isWritten && copy?.state === 'planned' && writerOf(copy, task.serviceName) !== undefined) {
-      const hasMovedOn = bindingCopies(tx, name).some(
-        (other) => other.nodeId !== task.nodeId && writerOf(other, task.serviceName) !== undefined,
-      );
-      putCopy(tx, name, { ...copy, state: hasMovedOn && copy.storage === 'local' ? 'left' : 'home' });
+      settleLate(tx, name, copy);
     }
   }
+}
+
+/** For a plan on which a task may have written unnoticed. It yields to another copy of its data, whatever service has that now. */
+export function settleLate(tx: WriteTransaction, name: string, plan: Copy): void {
+  const isKin = (other: Copy) =>
+    plan.writers.some(({ service }) => writerOf(other, service) !== undefined) ||
+    (markOf(plan) !== undefined && markOf(other)?.id === markOf(plan)?.id);
+  const hasMovedOn = bindingCopies(tx, name).some((other) => other.nodeId !== plan.nodeId && isKin(other));
+  putCopy(tx, name, { ...plan, state: hasMovedOn && plan.storage === 'local' ? 'left' : 'home' });
 }
 
 /** For a task that runs. Data without a home gets one here, and the record follows the service's constraints. */

@@ -215,7 +215,11 @@ function withoutHome(
 
 /** True if only a node knows that its copy was left, and no node has told what became of the data. */
 function hasMovedOn({ view, places }: Seeker, name: string, left: readonly Site[]): boolean {
-  const reported = places.marks.nodesWith(name).map((nodeId) => places.marks.get(nodeId, name)?.mark);
+  const reported = places.marks
+    .nodesWith(name)
+    .map((nodeId) => places.marks.get(nodeId, name))
+    .filter((told) => told?.state !== 'missing')
+    .map((told) => told?.mark);
   const isLastKnown = ({ nodeId }: Site) =>
     !reported.some((mark) => isEarlierMark(places.marks.get(nodeId, name)?.mark, mark));
   return copiesOf(view, name).length === 0 && left.some(isLastKnown);

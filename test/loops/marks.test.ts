@@ -258,6 +258,16 @@ describe('a home with a mark', () => {
     expect([where(), copies()]).toEqual([home, { [home]: 'home', [other]: 'planned' }]);
   });
 
+  it('stays the only home if a plan of a removed service turns out to have begun', async () => {
+    const writers = [{ service: 'removed', slot: 1, constraints: [] }];
+    const plan = { ...siteOf(loops.store.view, other), storage: 'local', writers, apart: [] } as const;
+    await loops.store.update((tx) =>
+      putCopy(tx, 'data', { ...plan, state: 'planned', nextMark: later(first) }),
+    );
+    await register(other, later(first));
+    expect([where(), copies()]).toEqual([home, { [home]: 'home', [other]: 'left' }]);
+  });
+
   it('follows its host to a new node id, but not a clone of a node that is up', async () => {
     await loops.setNode('again', { state: 'ready' });
     await register('again', first);
@@ -318,6 +328,12 @@ describe('a home with a mark', () => {
       expect(where()).toBe(other);
     });
 
+    it('waits for the newer copy of a node that lacks its disk', async () => {
+      await register(other, later(first), 'missing');
+      await pass(30_000);
+      expect([copies(), record(other)?.trouble]).toEqual([{ [home]: 'left', [other]: 'home' }, 'missing']);
+    });
+
     it('counts as older if its node knows that it was left', async () => {
       await register(home, first, 'left');
       expect(record()?.trouble).toBe('older');
@@ -331,6 +347,14 @@ describe('a home with a mark', () => {
       expect([record()?.mark?.id, record()?.trouble]).toEqual(['anew', undefined]);
     });
   });
+});
+
+it('a first plan becomes the home by its mark, although no start was reported', async () => {
+  const mark = { id: 'a', generation: 1, origin: 'n2' };
+  const plan = { ...siteOf(loops.store.view, 'n2'), storage: 'local', writers: [], apart: [] } as const;
+  await loops.store.update((tx) => putCopy(tx, 'data', { ...plan, state: 'planned', nextMark: mark }));
+  await register('n2', mark);
+  expect(record('n2')).toMatchObject({ state: 'home', mark });
 });
 
 it('a state that knows nothing of the data takes its newest copy', async () => {

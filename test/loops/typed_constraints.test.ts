@@ -180,6 +180,15 @@ it.each([
   expect([scene.where(name), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
 });
 
+it('a renamed service of a stack inherits both homes of data with two histories', async () => {
+  await scene.create('db', { ...using(['data'], 'node.id==n1'), ...IN_STACK });
+  await scene.pass();
+  await scene.remove('db');
+  await scene.fork('data', 'n1', 'n2');
+  const create = scene.create('renamed', { ...using(['data'], 'node.id==n3'), ...IN_STACK });
+  expect(await refusalOf(create)).toContain('the constraints exclude');
+});
+
 it('a renamed service of a stack has the home before its first start', async () => {
   await scene.create('db', { ...using(['data'], 'node.id==n1'), ...IN_STACK });
   await scene.pass();
