@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { SKIPPED_JOBS_LABEL } from '../../shared/api/stack_labels.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
@@ -8,6 +9,7 @@ import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
 import { DAY_MS, type Finding } from './finding.ts';
 import { checkClocks, checkPorts } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
+import { checkServices } from './service_checks.ts';
 
 const GIB = 1024 ** 3;
 const WELL: NodeFacts = {
@@ -149,4 +151,15 @@ it('a drained node is not told to pull an image that only the cluster has', () =
   expect(imagesFor({ ...base, spec: { ...base.spec, availability: 'drain' } }, services)).toEqual([
     'pulled:1',
   ]);
+});
+
+it.each([
+  [{}, 'warning services'],
+  [{ [SKIPPED_JOBS_LABEL]: 'seed,migrate' }, 'note services'],
+])('a failed job beside a service with the labels %j is a %s', (labels, expected) => {
+  const mode = { kind: 'replicated-job', maxConcurrent: 1, totalCompletions: 1 } as const;
+  const job = service({ id: 'j', spec: serviceSpec({ name: 'migrate', mode }) });
+  const web = service({ id: 'w', spec: serviceSpec({ labels, mode: { kind: 'replicated', replicas: 0 } }) });
+  const failed = task({ id: 't', serviceId: 'j', status: { ...task({ id: 't' }).status, state: 'failed' } });
+  expect(brief(checkServices([job, web], [failed], [], 0))).toBe(expected);
 });

@@ -1,5 +1,5 @@
 // Words the faults of services as the doctor's findings. `shared/api/faults.ts` decides what a fault is. Pure.
-import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
+import { isStoppedByUser, SKIPPED_JOBS_LABEL } from '../../shared/api/stack_labels.ts';
 import { counted } from '../../shared/formats/amount_text.ts';
 import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/api/faults.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -31,6 +31,7 @@ export function checkServices(
       waitsForData: status.errorCode === WAITS_FOR_DATA,
     });
   }
+  const skipped = new Set(services.flatMap(({ spec }) => spec.labels[SKIPPED_JOBS_LABEL]?.split(',') ?? []));
   return services.flatMap((service) => {
     const { id, spec, updateStatus } = service;
     const judged = {
@@ -41,8 +42,18 @@ export function checkServices(
       update: updateStatus,
     };
     const faults = serviceFaults(judged, tasksOf.get(id) ?? [], now);
-    return [...globalWait(service, copies), ...faults.map((fault) => findingOf(spec.name, fault, copies))];
+    const findings = faults.map((fault) => {
+      const finding = findingOf(spec.name, fault, copies);
+      return fault.kind === 'failing' && skipped.has(spec.name) ? afterRollback(finding) : finding;
+    });
+    return [...globalWait(service, copies), ...findings];
   });
+}
+
+/** The failed job stays for its logs, but nothing is left to mend in the cluster. */
+function afterRollback(finding: Finding): Finding {
+  const problem = `${finding.problem} Its stack was rolled back, and the next deploy runs the job again.`;
+  return { ...finding, severity: 'note', problem };
 }
 
 function findingOf(

@@ -15,6 +15,8 @@ export const DATA_GROUP_LABEL = 'skein.data-group';
 export const DEFAULT_ORDER_LABEL = 'skein.stack.default-order';
 /** The service keeps its spec, and runs no task. On a task: it ended with such a stop, and is replaced at the start. */
 export const STOPPED_LABEL = 'skein.stopped';
+/** The names of the jobs, with commas, for which a service no longer waits after a rollback. The next deploy removes it. */
+export const SKIPPED_JOBS_LABEL = 'skein.stack.skipped-jobs';
 /** Of the container. The target of a tmpfs mount ends the key, and the value has its further options with commas. */
 export const TMPFS_LABEL_PREFIX = 'skein.tmpfs.';
 /** The options that such a label can give. */

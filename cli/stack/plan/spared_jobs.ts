@@ -1,4 +1,5 @@
 // Keeps the start order through a rollback, which runs no job. Pure.
+import { SKIPPED_JOBS_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { withDependencies } from '../daily/order.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dependenciesOf, type WantedStack, without } from '../model.ts';
@@ -28,9 +29,11 @@ export function withoutOpenWaits(
       }
     }
     const left = [...waits].filter((wait) => !isOpen(...wait)).map((wait) => wait.join(':'));
+    const skipped = [...waits].filter((wait) => isOpen(...wait)).map(([name]) => name);
     const Labels = {
       ...without(spec.Labels, DEPENDS_ON_LABEL),
       ...(left.length > 0 && { [DEPENDS_ON_LABEL]: left.join(',') }),
+      [SKIPPED_JOBS_LABEL]: skipped.join(','),
     };
     return left.length === waits.size ? spec : { ...spec, Labels };
   };
