@@ -22,6 +22,7 @@ const LONGER = files([
   'propagation',
   'host_loss',
   'host_shapes',
+  'upgrade',
   'volume_move',
   'stack',
 ]).concat(

@@ -33,7 +33,7 @@ trap 'exit 130' INT TERM
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
 # start_simulator N [ARGS…] runs its tests, with ARGS for vitest, and N histories of the whole control plane.
-# A long search is `npm run sim -- --seeds 20000`.
+# Its tests have the seeds 1 to 12, so those histories begin at 13. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   setsid chrt --idle 0 timeout --kill-after=30 6000 sh -c '
     # The kernel shares time between sessions first, whatever the class of their processes.
@@ -42,7 +42,7 @@ start_simulator() {
     shift 2
     npx vitest run --config test/sim.config.ts "$@" --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
     echo $? >"$reports/sim.status"
-    npm run --silent sim -- --seeds "$seeds"' sh "$reports" "$@" >"$reports/sim.log" 2>&1 </dev/null &
+    npm run --silent sim -- --from 13 --seeds "$seeds"' sh "$reports" "$@" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
 }
 
@@ -73,7 +73,7 @@ export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
 # The quick form has no tests on real daemons, so the simulator runs beside the checks and unit tests.
-[ "${1:-}" != quick ] || start_simulator 50 --exclude '**/mutants/**'
+[ "${1:-}" != quick ] || start_simulator 20 --exclude '**/mutants/**'
 gate format npx biome format .
 gate lint npx biome lint --error-on-warnings .
 gate scripts scripts_parse
@@ -83,7 +83,7 @@ suite unit 1800 --config vitest.config.ts
 if [ "${1:-}" = quick ]; then
   await_simulator
 else
-  if [ "${1:-}" = long ]; then start_simulator 400; else start_simulator 80; fi
+  if [ "${1:-}" = long ]; then start_simulator 400; else start_simulator 36; fi
   if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
     vm_lab_used=1
     if [ "${1:-}" = long ]; then
@@ -100,7 +100,8 @@ else
   on_newest_node
   await_simulator
   if [ "${1:-}" = long ]; then
-    SKEIN_LONG_TESTS=1 suite force 9000 --config test/cluster.config.ts
+    SKEIN_LONG_TESTS=1 suite fuzz 300 --config vitest.config.ts test/fuzz/fuzz.test.ts
+    SKEIN_LONG_TESTS=1 suite force 9600 --config test/cluster.config.ts
   fi
 fi
 

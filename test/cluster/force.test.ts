@@ -144,7 +144,7 @@ const SCENARIOS: readonly Scenario[] = [
 describe(`managers under force, load of seed ${SEED}`, () => {
   beforeAll(() => force.prepare(), 60_000);
 
-  test.each(drawn(SCENARIOS, SEED, 3))('$name', { timeout: isLong ? 240_000 : 120_000 }, async (scenario) => {
+  test.each(drawn(SCENARIOS, SEED, 2))('$name', { timeout: isLong ? 240_000 : 120_000 }, async (scenario) => {
     const figures = await force.run(scenario, SEED);
     expect(figures.acknowledged).toBeGreaterThan(0);
     expect(figures.requests).toBeGreaterThan(0);

@@ -1,5 +1,5 @@
 // A cluster of each earlier release is upgraded node by node. Old and new managers work together, whichever leads, and no
-// container is restarted.
+// container is restarted. Each release must be built first, so only the long run has those before the last one.
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,6 +17,7 @@ import { domainReaches } from './support/traffic.ts';
 const FIRST_RELEASE = '7555174';
 const RELEASE_1_0_0 = '53db2ae9';
 const RELEASE_1_1_0 = 'a1500f92';
+const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 /** Its packages are installed and its sources built, on a machine at work. */
 const BUILD_LIMIT_MS = 400_000;
 const MANY_TASKS = 1_100;
@@ -141,7 +142,7 @@ function useRelease(commit: string, layout: Layout) {
   return { cluster, upgrade, containersOf, loseLeadership, oldSkein };
 }
 
-describe.skipIf(!hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, () => {
+describe.runIf(isLong && hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, () => {
   const { cluster, upgrade, containersOf, loseLeadership } = useRelease(FIRST_RELEASE, { managers: 3 });
 
   const expectRefusals = async (host: Host, requests: Requests): Promise<void> => {
@@ -223,7 +224,7 @@ describe.skipIf(!hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, (
   });
 });
 
-describe.skipIf(!hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, () => {
+describe.runIf(isLong && hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_0_0}`, () => {
   const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE_1_0_0, {
     managers: 3,
     workers: 1,

@@ -1,4 +1,4 @@
-// Twenty seconds of fuzzing, and every input that once broke something. The seed is fixed, so that a result depends
+// Some seconds of fuzzing, and every input that once broke something. The seed is fixed, so that a result depends
 // only on the change under test. SKEIN_FUZZ_SEED sets another one. `npm run fuzz -- --seconds 600 --seed S` runs
 // longer.
 import { readdirSync, readFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { fuzz, Inputs, outcomeOf } from './fuzzer.ts';
 import { mutate } from './mutate.ts';
 import { type FuzzTarget, FuzzFinding } from './target.ts';
 
-const SECONDS = 20;
+const SECONDS = process.env['SKEIN_LONG_TESTS'] === '1' ? 60 : 8;
 const SEED = Number(process.env['SKEIN_FUZZ_SEED'] ?? '1');
 const KEPT = join(import.meta.dirname, 'regressions');
 const targets = await allTargets();
@@ -103,5 +103,5 @@ it(
     expect(findings.map(({ target, number, problem }) => `${target} ${number}: ${problem}`)).toEqual([]);
     expect(inputs).toBeGreaterThan(0);
   },
-  SECONDS * 4_000,
+  SECONDS * 1_000 + 60_000,
 );

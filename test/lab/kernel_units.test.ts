@@ -14,6 +14,8 @@ const FILES = [
   ),
   'balance/ipvs_kernel',
 ].map((name) => `worker/network/${name}.test.ts`);
+/** These tests of overlay.test.ts say little about the balancer, so the usual run has them only with nftables. */
+const TITLES = LONG.length > 0 ? '.' : '^(?!.*(?:underlay of MTU|resolves names|lets tasks out))';
 const TIMEOUT_MS = 600_000;
 
 /** The sources lie on a disk that cannot be written: over it goes a layer in memory. */
@@ -27,7 +29,7 @@ cd /mnt
 /etc/lab/skeind stop
 export SKEIN_TEST_BALANCER=ipvs
 node node_modules/vitest/vitest.mjs run --config vitest.config.ts \\
-  --no-file-parallelism --reporter=verbose --reporter=json --outputFile.json=/tmp/report.json ${FILES.join(' ')} >&2 || true
+  -t '${TITLES}' --no-file-parallelism --reporter=verbose --reporter=json --outputFile.json=/tmp/report.json ${FILES.join(' ')} >&2 || true
 cat /tmp/report.json
 `;
 
