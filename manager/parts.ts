@@ -11,6 +11,7 @@ import { storeCodec } from '../shared/wire/objects/store.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
 import { probesOf } from './autoscaler/scaled_services.ts';
+import { BackupDrivers, type BackupDriversDependencies } from './backup/drivers.ts';
 import { prepareRoot } from './ca/prepare_root.ts';
 import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
@@ -61,6 +62,8 @@ export interface PartsDependencies {
   readonly probe: MembershipServiceDependencies['probe'];
   /** Reaches the nodes of a move; absent: no move is carried out. */
   readonly moveSteps?: MoveDependencies['steps'] | undefined;
+  /** Reaches the daemon of this host. */
+  readonly backupWork: BackupDriversDependencies['work'];
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
   /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */
@@ -76,6 +79,7 @@ export interface ManagerParts {
   readonly logs: LogBroker;
   readonly figures: FigureCollector;
   readonly membership: MembershipService;
+  readonly backups: BackupDrivers;
   /** Makes the control loops, in the order in which they start. */
   readonly createLoops: () => readonly Startable[];
 }
@@ -117,6 +121,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   const logs = new LogBroker(served('logs'));
   const figures = new FigureCollector({ store, clock, probes: (nodeId) => probesOf(store.view, nodeId) });
   const membership = new MembershipService({ store, raft, random, log, probe });
+  const backups = new BackupDrivers({ store, clock, work: dependencies.backupWork });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
     // First, because lists of nodes name the old leader until it has written.
@@ -139,9 +144,11 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
       ...loop('operations'),
       progress,
       drivers: {
+        backup: backups.backup,
+        restore: backups.restore,
         ...(moveSteps && { move: new MoveDriver({ ...loop('data-moves'), volumes, steps: moveSteps }) }),
       },
     }),
   ];
-  return { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops };
+  return { store, volumes, ca, control, dispatcher, logs, figures, membership, backups, createLoops };
 }

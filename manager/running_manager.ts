@@ -36,6 +36,7 @@ import { managerMethods } from '../shared/wire/methods/manager.ts';
 import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
+import { workAtDaemon } from './backup/own_daemon.ts';
 import { BackupMaker } from './backup/service.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
@@ -122,21 +123,24 @@ export class RunningManager {
     );
     this.peers = new PeerConnections({ clock, identity: this.identity });
     const raft = raftProxy(() => this.raft);
-    const { store, volumes, ca, control, dispatcher, logs, figures, membership, createLoops } = managerParts({
-      clock,
-      random,
-      log,
-      raft,
-      defer: setImmediate,
-      identity: () => this.identity.get(),
-      leaderAddress: () => this.leaderAddress(),
-      managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
-      probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
-      hostLives: (address) => hostLives(clock, address),
-      moveSteps: (id, move, signal): NodeSteps =>
-        new NodeSteps({ clock, channels: sources }, id, move, signal),
-      heard: () => this.transport?.addresses() ?? new Map(),
-    });
+    const { store, volumes, ca, control, dispatcher, logs, figures, membership, backups, createLoops } =
+      managerParts({
+        clock,
+        random,
+        log,
+        raft,
+        defer: setImmediate,
+        identity: () => this.identity.get(),
+        leaderAddress: () => this.leaderAddress(),
+        managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
+        probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
+        hostLives: (address) => hostLives(clock, address),
+        moveSteps: (id, move, signal): NodeSteps =>
+          new NodeSteps({ clock, channels: sources }, id, move, signal),
+        backupWork: (attempt, signal): Promise<string> =>
+          workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
+        heard: () => this.transport?.addresses() ?? new Map(),
+      });
     this.store = store;
     this.dispatcher = dispatcher;
     this.createLoops = createLoops;
@@ -215,7 +219,7 @@ export class RunningManager {
     );
     this.local.serve(
       backupMethods,
-      new BackupMaker({ store, raft, clock, random, images: this.images, volumes }),
+      new BackupMaker({ store, raft, clock, random, images: this.images, volumes, drivers: backups }),
     );
     this.local.serve(
       overviewMethods,

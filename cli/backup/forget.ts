@@ -4,7 +4,7 @@ import { confirm } from '../confirm.ts';
 import { CliError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { printable } from '../format/cells.ts';
-import { follow } from './follow.ts';
+import { operate } from './follow.ts';
 
 export const command = defineCommand({
   usage: 'backup forget [OPTIONS] BACKUP [BACKUP...]',
@@ -17,7 +17,7 @@ export const command = defineCommand({
     if (!flags.force && context.stdin.isTTY === true && !(await confirm(context, warning))) {
       throw new CliError('nothing was forgotten');
     }
-    await follow(context, 'forget', { IDs: args });
+    await operate(context, 'forget', { IDs: args });
     return 0;
   },
 });

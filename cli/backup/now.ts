@@ -1,8 +1,8 @@
-// skein backup now: one backup, which ends with the command.
+// skein backup now: begins a backup, and follows it.
 import type { ListedBackup } from '../../shared/api/backups.ts';
 import { defineCommand } from '../command.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { follow } from './follow.ts';
+import { isBegun, operate } from './follow.ts';
 
 export const command = defineCommand({
   usage: 'backup now [OPTIONS]',
@@ -13,7 +13,10 @@ export const command = defineCommand({
   async run(context, { flags }) {
     const print = flags.format === undefined ? undefined : objectPrinter(context.stdout, flags.format);
     const stdout = print === undefined ? context.stdout : context.stderr;
-    const backup = await follow<ListedBackup>({ ...context, stdout }, 'now');
+    const answer = await operate<ListedBackup>({ ...context, stdout }, 'now');
+    const backup = isBegun(answer)
+      ? await context.api.get<ListedBackup>(`/skein/backups/made/${encodeURIComponent(answer.Operation)}`)
+      : answer;
     if (print === undefined) {
       stdout.write(`Backup ${backup.ID} is complete.\n`);
     }

@@ -1,7 +1,7 @@
 // The two halves of the restore of a whole cluster. The other hosts join between them. Both may be repeated.
 import type { ListedBackup } from '../../shared/api/backups.ts';
 import type { Context } from '../context.ts';
-import { follow } from './follow.ts';
+import { follow, operate } from './follow.ts';
 
 /** @returns the id of the backup */
 export async function restoreState(context: Context, request: object): Promise<string> {
@@ -9,6 +9,6 @@ export async function restoreState(context: Context, request: object): Promise<s
 }
 
 export async function restoreLostData(context: Context, moment: object): Promise<void> {
-  await follow(context, 'restore', moment);
+  await operate(context, 'restore', moment);
   context.stdout.write("The cluster is restored. Check its data, then run 'skein backup resume'.\n");
 }

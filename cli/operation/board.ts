@@ -7,8 +7,8 @@ const MARKS = { failed: 'failed ', blocked: 'blocked', busy: '...    ', done: 'o
 const URGENCY = Object.keys(MARKS);
 
 export class Board {
+  readonly isLive: boolean;
   private readonly out: Output;
-  private readonly isLive: boolean;
   private shown: readonly string[] = [];
 
   constructor(out: Output, term: string | undefined) {

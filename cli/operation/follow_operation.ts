@@ -15,6 +15,8 @@ export interface FollowOptions {
   /** For the parts, and for what the operation waits for. */
   readonly progress: Output;
   readonly notes: Output;
+  /** For parts that change every second. Without a terminal, they are printed at most so often. */
+  readonly logGapMs?: number;
   /** Ends the wait before the operation has ended. */
   readonly until?: (operation: OperationJson) => boolean;
 }
@@ -23,10 +25,11 @@ export interface FollowOptions {
 export async function followOperation(
   context: Context,
   id: string,
-  { progress, notes, until }: FollowOptions,
+  { progress, notes, until, logGapMs = 0 }: FollowOptions,
 ): Promise<OperationJson> {
   const board = new Board(progress, context.env['TERM']);
   let last: OperationJson | undefined;
+  let shownAt = context.now();
   for (;;) {
     const operation = await nextLook(context, id, last?.Revision ?? '');
     const isOpen = operation.State === 'waiting' || operation.State === 'running';
@@ -40,7 +43,11 @@ export async function followOperation(
       board.tell(progress, `Trying again: ${printable(operation.Error)}`);
     }
     // A new leader knows no parts at first.
-    if (operation.Parts.length > 0) {
+    if (
+      operation.Parts.length > 0 &&
+      (board.isLive || logGapMs === 0 || context.now() - shownAt >= logGapMs)
+    ) {
+      shownAt = context.now();
       board.show(operation.Parts);
     }
     for (const note of operation.Notes.slice(last?.Notes.length ?? 0)) {

@@ -1,7 +1,7 @@
 // skein volume restore: brings data back from a backup. It never overwrites a file.
 import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER, earlierDataText } from '../../shared/api/backups.ts';
 import { MOMENT_FLAGS, readMoment } from '../backup/flags.ts';
-import { follow } from '../backup/follow.ts';
+import { operate } from '../backup/follow.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
@@ -26,7 +26,7 @@ export const command = defineCommand({
   args: { min: 1 },
   async run(context, { flags, args }) {
     const wish = { ...readMoment(flags, context.now()), Names: args, Node: flags.node, As: flags.as };
-    await (flags.stdout ? printDump(context, wish) : follow(context, 'restore', wish));
+    await (flags.stdout ? printDump(context, wish) : operate(context, 'restore', wish));
     return 0;
   },
 });

@@ -6,7 +6,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { peerUser } from '../../worker/kernel/sockets/peer_user.ts';
 
 /** A manager names its client in this header. It counts only on a manager's channel. */
-const CLIENT_HEADER = 'skein-client';
+export const CLIENT_HEADER = 'skein-client';
 const NAME_MAX_CHARACTERS = 200;
 const MANAGER = Symbol('manager');
 

@@ -1,38 +1,37 @@
-// Drives backups and restores while this node leads, one at a time, and starts backups when they are due. A backup that a
-// change of the leader cuts off is not recorded, so it stays due.
+// This daemon's share of backups and restores. While this node leads, it begins them, also when one is due, and does the work
+// for the manager's attempts.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupStatus, ListedBackup } from '../../shared/api/backups.ts';
-import { ChildAbort } from '../../shared/async/child_abort.ts';
-import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import type { BackupStatus, BegunJson, ListedBackup } from '../../shared/api/backups.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { shortId } from '../../shared/formats/units.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { BackupSettings } from '../../shared/model/volumes/backup.ts';
-import type { RestoreWish } from '../../shared/protocol/backup.ts';
-import type { CallContext } from '../../shared/protocol/peer.ts';
-import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
+import type { MadeBackup } from '../../shared/model/volumes/backup_work.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import type { AttemptId, BeginRequest, RestoreWish } from '../../shared/protocol/backup.ts';
+import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/node_backups.ts';
 import { lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
-import { idOf, type Moment } from './choose.ts';
-import { forgetNamed } from './forget.ts';
-import { makeBackup } from './make_backup.ts';
+import { madeOf, type Moment } from './choose.ts';
+import { contextOf, requestJournal } from './journal.ts';
 import { type Dump, readDump } from './read_dump.ts';
 import { contentsOf, isSamePlace, openKnown, openOrCreate } from './repository.ts';
 import { type ClusterRestore, restoreCluster } from './restore_cluster.ts';
-import { restoreHomes } from './restore_homes.ts';
+import { relay } from './relay.ts';
+import { RequestTurns } from './request_turns.ts';
 import type { BackupNode, Run } from './run.ts';
+import { doAttempt, doWork, runOf, type WorkDependencies } from './work.ts';
 
 /** A backup begins at most this late. */
 const CHECK_MS = 5_000;
 /** A backup stays due if its failure cannot be recorded. It must not pause the writers again and again. */
 const AFTER_FAILURE_MS = 60_000;
-/** Ends work that hangs. A week restores 7 TB at 100 Mbit/s. */
-const WORK_MS = 7 * 86_400_000;
+const SCHEDULED: BeginRequest = { wish: { kind: 'backup', isScheduled: true }, author: 'schedule' };
 
 export interface BackupsDependencies extends NodeBackupsDependencies {
   readonly log: Logger;
@@ -46,19 +45,13 @@ export interface SetRequest {
   readonly isNewRepository: boolean;
 }
 
-interface Turn {
-  /** `scheduled` gives way to a person. */
-  readonly what: 'backup' | 'scheduled' | 'restore' | 'change of settings' | 'removal of backups';
-  readonly abort: ChildAbort;
-  readonly ended: Promise<unknown>;
-}
-
 export class Backups implements Startable {
   readonly here: NodeBackups;
   private readonly dependencies: BackupsDependencies;
   private readonly keys: string;
   private readonly ending = new AbortController();
-  private turn: Turn | undefined;
+  private readonly turns: RequestTurns;
+  private readonly tools: WorkDependencies;
 
   constructor(
     dependencies: BackupsDependencies,
@@ -67,6 +60,8 @@ export class Backups implements Startable {
     this.dependencies = dependencies;
     this.keys = join(options.execRoot, 'backup-keys');
     this.here = new NodeBackups(dependencies, { cache: join(options.root, 'backup-cache'), keys: this.keys });
+    this.turns = new RequestTurns(dependencies.clock, this.ending.signal);
+    this.tools = { ...dependencies, open: (target) => this.here.open(target) };
   }
 
   async start(): Promise<void> {
@@ -85,7 +80,7 @@ export class Backups implements Startable {
   /** Stores a target only if the repository opens with its keys. Other settings do not touch the repository. */
   set(request: SetRequest, { signal, tell }: Followed): Promise<void> {
     const manager = this.dependencies.node.backup();
-    return this.alone('change of settings', signal, async (limited) => {
+    return this.turns.alone('change of settings', signal, async (limited) => {
       const { backups } = await manager.getSettings(contextOf(limited));
       const settings = request.update(backups?.settings);
       if (!request.namesTarget && !request.isNewRepository) {
@@ -110,14 +105,8 @@ export class Backups implements Startable {
     });
   }
 
-  forget(ids: readonly string[], { signal, tell }: Followed): Promise<void> {
-    return this.alone('removal of backups', signal, async (limited) =>
-      forgetNamed(await this.runOf({ signal: limited, tell }), ids),
-    );
-  }
-
   change(kind: 'resume' | 'off', { signal }: Followed): Promise<void> {
-    return this.alone('change of settings', signal, (limited) =>
+    return this.turns.alone('change of settings', signal, (limited) =>
       this.dependencies.node.backup().change({ kind }, contextOf(limited)),
     );
   }
@@ -127,36 +116,53 @@ export class Backups implements Startable {
     const backups = readBackups(await restic.snapshots(followed.signal));
     const earlier = lastOfEarlierGenerations(backups);
     return backups.map((backup) => ({
-      ...listed(backup),
+      ...listed(madeOf(backup)),
       LastOf: earlier.filter((last) => last.backup === backup).map(({ name }) => name),
     }));
   }
 
-  make({ signal, tell }: Followed, what: Turn['what'] = 'backup'): Promise<ListedBackup> {
-    return this.alone(what, signal, async (limited) => {
-      const run = await this.runOf({ signal: limited, tell });
-      if (run.backups.isPaused) {
-        throw backupFailed(
-          'this cluster was restored, so it makes no backups yet: check its data, then run `skein backup resume`',
-        );
-      }
-      return listed(await makeBackup(run));
-    });
+  /** While a manager lacks the feature `operations`, this does the work at once, for as long as the client stays. */
+  async begin(
+    request: BeginRequest,
+    { signal, tell }: Followed,
+  ): Promise<BegunJson | ListedBackup | undefined> {
+    const manager = this.dependencies.node.backup();
+    const { id, work } = await manager.begin(request, contextOf(signal));
+    if (id !== '') {
+      return { Operation: id };
+    }
+    const what = work.kind === 'backup' && work.backup.isScheduled ? 'scheduled backup' : work.kind;
+    const made = await this.turns.alone(what, signal, async (limited) =>
+      doWork(await this.runOf({ signal: limited, tell }), work),
+    );
+    return made && listed(made);
   }
 
-  restoreData(wish: RestoreWish, moment: Moment, { signal, tell }: Followed): Promise<void> {
-    return this.alone('restore', signal, async (limited) =>
-      restoreHomes(await this.runOf({ signal: limited, tell }), wish, moment),
-    );
+  /** @returns why the work has failed for good, or nothing */
+  async work(attempt: AttemptId, signal: AbortSignal): Promise<string> {
+    await untilAborted(this.turns.ended(), signal);
+    return doAttempt(this.tools, attempt, signal, this.ending.signal);
+  }
+
+  /** Ends when the operation does. */
+  async follow(id: Id, followed: Followed): Promise<ListedBackup | undefined> {
+    await relay(this.dependencies, id, followed);
+    return this.madeBy(id, followed.signal);
+  }
+
+  async madeBy(id: Id, signal: AbortSignal): Promise<ListedBackup | undefined> {
+    const work = await this.dependencies.node.backup().getWork({ id, round: 0 }, contextOf(signal));
+    return work.kind === 'backup' ? work.backup.made && listed(work.backup.made) : undefined;
   }
 
   async dump(wish: RestoreWish, moment: Moment, signal: AbortSignal): Promise<Dump> {
     return readDump(await this.runOf({ signal, tell: () => undefined }), wish, moment);
   }
 
-  restoreCluster(request: ClusterRestore, { signal, tell }: Followed): Promise<ListedBackup> {
+  /** It replaces the store, so it cannot be an operation. It goes on without its client. */
+  restoreCluster(request: ClusterRestore, { tell }: Followed): Promise<ListedBackup> {
     const dependencies = { ...this.dependencies, restic: this.here.open(request.target) };
-    return this.alone('restore', signal, async (limited) => {
+    return this.turns.alone('restore', this.ending.signal, async (limited) => {
       const backup = await restoreCluster(dependencies, request, { signal: limited, tell });
       // The state in a backup does not know that backup, or any later one.
       const { restic, node } = dependencies;
@@ -168,46 +174,12 @@ export class Backups implements Startable {
         .catch((error: unknown) =>
           dependencies.log.warn({ error: errorMessage(error) }, 'cannot record what the repository has'),
         );
-      return listed(backup);
+      return listed(madeOf(backup));
     });
   }
 
-  private async runOf({ signal, tell }: Followed): Promise<Run> {
-    const { clock, node } = this.dependencies;
-    const { backups } = await node.backup().getSettings(contextOf(signal));
-    if (backups === undefined) {
-      throw backupFailed('backups have no target: see `skein backup set --help`');
-    }
-    return {
-      ...contextOf(signal),
-      tell,
-      clock,
-      node,
-      backups,
-      restic: this.here.open(backups.settings.target),
-    };
-  }
-
-  private async alone<T>(
-    what: Turn['what'],
-    signal: AbortSignal,
-    work: (signal: AbortSignal) => Promise<T>,
-  ): Promise<T> {
-    if (this.turn?.what === 'scheduled' || this.turn?.abort.signal.aborted) {
-      this.turn.abort.abort(backupFailed(`it gave way to a ${what}`));
-      await this.turn.ended.catch(() => undefined);
-    }
-    if (this.turn !== undefined) {
-      throw backupFailed(`a ${this.turn.what} is under way: try again when it has ended`);
-    }
-    const abort = new ChildAbort(signal, this.ending.signal);
-    const limit = { clock: this.dependencies.clock, limitMs: WORK_MS, signal: abort.signal };
-    const ended = withTimeLimit(limit, work).finally(() => {
-      abort.release();
-      this.turn = undefined;
-    });
-    this.turn = { what, abort, ended };
-    return ended;
+  private runOf(followed: Followed): Promise<Run> {
+    return runOf(this.tools, requestJournal(this.dependencies.node.backup(), followed));
   }
 
   private async keepSchedule(): Promise<void> {
@@ -227,14 +199,11 @@ export class Backups implements Startable {
         log.warn({ error: problem }, 'cannot tell whether a backup is due');
       }
       lastProblem = problem;
-      if (isDue && this.turn === undefined) {
-        await this.make({ signal, tell: () => undefined }, 'scheduled').then(
-          ({ ID }) => log.info({ backup: ID }, 'made a backup'),
-          (error: unknown) => {
-            log.warn({ error: errorMessage(error) }, 'a backup has failed');
-            return clock.sleep(AFTER_FAILURE_MS, signal).catch(() => undefined);
-          },
-        );
+      if (isDue && this.turns.isFree) {
+        await this.begin(SCHEDULED, { signal, tell: () => undefined }).catch((error: unknown) => {
+          log.warn({ error: errorMessage(error) }, 'a backup has failed');
+          return clock.sleep(AFTER_FAILURE_MS, signal).catch(() => undefined);
+        });
       }
     }
   }
@@ -249,18 +218,6 @@ export class Backups implements Startable {
   }
 }
 
-function contextOf(signal: AbortSignal): CallContext {
-  return { peer: { kind: 'local' }, signal };
-}
-
-function listed(backup: Backup): ListedBackup {
-  const data = backup.parts.filter(({ kind }) => kind !== 'image');
-  return {
-    ID: idOf(backup),
-    ClusterID: backup.clusterId,
-    Time: backup.time,
-    Complete: backup.isComplete,
-    Data: data.flatMap(({ paths }) => [...paths.keys()]).sort(),
-    Images: backup.parts.length - data.length,
-  };
+function listed({ id, clusterId, time, isComplete, data, images }: MadeBackup): ListedBackup {
+  return { ID: id, ClusterID: clusterId, Time: time, Complete: isComplete, Data: data, Images: images };
 }

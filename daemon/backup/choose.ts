@@ -1,4 +1,5 @@
 // Chooses the backup and the snapshots that a restore reads. Pure.
+import type { MadeBackup } from '../../shared/model/volumes/backup_work.ts';
 import type { RestoredData } from '../../shared/protocol/backup.ts';
 import type { Backup, Part } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
@@ -8,11 +9,23 @@ export interface Moment {
   /** The beginning of a backup's id, or empty. */
   readonly backup: string;
   /** Epoch ms. Undefined: now. */
-  readonly at: number | undefined;
+  readonly at?: number | undefined;
 }
 
 export function idOf({ snapshotId }: Backup): string {
   return snapshotId.slice(0, 8);
+}
+
+export function madeOf(backup: Backup): MadeBackup {
+  const data = backup.parts.filter(({ kind }) => kind !== 'image');
+  return {
+    id: idOf(backup),
+    clusterId: backup.clusterId,
+    time: backup.time,
+    isComplete: backup.isComplete,
+    data: data.flatMap(({ paths }) => [...paths.keys()]).sort(),
+    images: backup.parts.length - data.length,
+  };
 }
 
 /** For a command that is advised in place of one with this moment. Empty if the user chose none. */

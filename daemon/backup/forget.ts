@@ -2,12 +2,13 @@
 import { eachOf } from '../../shared/async/each_of.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { namesText } from '../../shared/formats/amount_text.ts';
+import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy, lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
-import { idOf, namedBackup, timeOf } from './choose.ts';
+import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 
@@ -30,8 +31,10 @@ export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): P
   await remove(run, expired(snapshots, { ...settings, series }));
 }
 
-/** @param ids their beginnings */
-export async function forgetNamed(run: Run, ids: readonly string[]): Promise<void> {
+export async function forgetNamed(
+  run: Run,
+  { forgets, phase }: Pick<BackupDetails, 'forgets' | 'phase'>,
+): Promise<void> {
   const { restic, backups, node, signal } = run;
   if (backups.settings.isAppendOnly) {
     throw backupFailed(
@@ -40,22 +43,31 @@ export async function forgetNamed(run: Run, ids: readonly string[]): Promise<voi
   }
   const repositoryId = await openKnown(restic, backups, signal);
   const all = readBackups(await restic.snapshots(signal));
-  const named = [...new Set(ids.map((id) => namedBackup(all, id)))];
+  // An earlier attempt may have removed some.
+  const gone =
+    phase === 'forgetting'
+      ? forgets.filter((id) => !all.some(({ snapshotId }) => snapshotId.startsWith(id)))
+      : [];
+  const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
   try {
     await remove(run, heldOnlyBy(all, named));
   } finally {
     // A removal that fails half way has changed the repository too.
     const contents = contentsOf(repositoryId, await restic.snapshots(signal), node.status().clusterId);
-    await node.backup().change({ kind: 'contents', contents }, run);
+    await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   }
-  for (const backup of named) {
-    run.tell({ Note: `Forgot backup ${idOf(backup)} of ${timeOf(backup)}` });
+  for (const source of [...gone, ...named.map(sourceText)]) {
+    run.tell({ Note: `Forgot backup ${source}` });
   }
 }
 
 /** It does not wait for a living restic, because the next backup tries again. */
 async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
   const { restic, signal } = run;
+  if (snapshotIds.length === 0) {
+    return;
+  }
+  await run.write({ kind: 'forgetting' });
   run.tell({ Progress: 'removing old backups' });
   await restic.forget(snapshotIds, signal).catch(async (error: unknown) => {
     if (!hasCode(error, 'repository-locked')) {
@@ -75,8 +87,8 @@ async function unlockEverywhere(run: Run): Promise<void> {
   );
   await eachOf(trusted, NODES_AT_ONCE, run.signal, async ({ id }) => {
     // If the lock stays, the next try says so.
-    await orderFrom(run, id, 'unlock', 'removing stale locks', {}).catch((error: unknown) =>
-      run.tell({ Progress: errorMessage(error) }),
+    await orderFrom(run, id, 'unlock', 'removing stale locks', { target: run.backups.settings.target }).catch(
+      (error: unknown) => run.tell({ Progress: errorMessage(error) }),
     );
   });
 }

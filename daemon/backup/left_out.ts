@@ -12,9 +12,8 @@ const ANSWER_MS = 20_000;
 const NOT_LOST: readonly GapReason[] = ['dump', 'homeless', 'shared'];
 
 export async function tellLeftOut(run: Run): Promise<void> {
-  const manager = run.node.backup();
-  await manager.change({ kind: 'unnamed', volumes: await askNodes(run) }, run);
-  for (const line of leftOutLines(await manager.getStatus(run))) {
+  await run.write({ kind: 'change', change: { kind: 'unnamed', volumes: await askNodes(run) } });
+  for (const line of leftOutLines(await run.node.backup().getStatus(run))) {
     run.tell({ Note: `Left out ${line}` });
   }
 }
@@ -35,9 +34,7 @@ async function askNodes(run: Run): Promise<readonly UnnamedVolume[]> {
       const answer = await withTimeLimit(limit, (signal) =>
         orderFrom({ ...run, signal }, id, 'unnamed', 'looking for volumes without a name', {}),
       );
-      for (const one of answer.objects('Volumes')) {
-        volumes.push({ taskId: one.string('TaskID'), target: one.string('Target') });
-      }
+      volumes.push(...answer.volumes);
     } catch (error) {
       run.signal.throwIfAborted();
       run.tell({

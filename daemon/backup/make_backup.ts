@@ -5,12 +5,14 @@ import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { readableMessage } from '../../shared/errors.ts';
 import { shortId } from '../../shared/formats/units.ts';
 import { same } from '../../shared/model/same.ts';
+import { markText } from '../../shared/model/volumes/backup.ts';
+import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
-import { shellWord } from '../../shared/text.ts';
 import { type Backup, backupTags, FILENAMES, type Part, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
-import type { Work } from '../../worker/backup/restic.ts';
+import type { Snapshot, Work } from '../../worker/backup/restic.ts';
+import { madeOf, namedBackup } from './choose.ts';
 import { forgetExpired } from './forget.ts';
 import { tellLeftOut } from './left_out.ts';
 import { contentsOf, openKnown } from './repository.ts';
@@ -20,14 +22,26 @@ import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
 const MAX_PLANS = 4;
 /** A part that hangs must not stop all later backups. restic reuses what an unfinished try has sent. */
 const PART_MS = 24 * 3_600_000;
-/** A backup waits so long for moves. After that it saves the other data, and is incomplete. */
+/** A backup waits so long for moves and restores. After that it saves the other data, and is incomplete. */
 const MOVE_WAIT_MS = 10 * 60_000;
 const MOVE_LOOK_MS = 1_000;
+/** Each attempt closes a backup at most once, and each closing counts as one millisecond later. */
+const MAX_CLOSINGS = 20;
 
 /** What the repository had before. */
 interface Earlier {
   readonly parts: readonly Part[];
   readonly keyIds: readonly string[];
+  /** By earlier attempts at this backup. */
+  readonly saved: BackupDetails['saved'];
+}
+
+interface Recorded {
+  readonly backup: Backup;
+  /** Empty if the backup is complete. */
+  readonly failure: string;
+  readonly snapshots: readonly Snapshot[];
+  readonly repositoryId: string;
 }
 
 /** Has a key or an error. */
@@ -37,80 +51,68 @@ interface Outcome {
   readonly error: string;
 }
 
-/** Records the outcome, unless it was cancelled. @throws SkeinError `backup-failed` unless the backup is complete */
-export async function makeBackup(run: Run): Promise<Backup> {
-  const manager = run.node.backup();
-  const startedAt = run.clock.now();
-  const { backup, outcomes, snapshots, repositoryId } = await saveAll(run, startedAt).catch(
-    async (cause: unknown) => {
-      run.signal.throwIfAborted();
-      const error = readableMessage(cause);
-      const data = dataOf((await manager.plan(run)).map((job) => ({ job, key: '', error })));
-      await manager.record({ startedAt, error, pruneError: '', data }, run);
-      throw backupFailed(`the backup has failed: ${error}`);
-    },
-  );
-  const error = await failureText(
-    run,
-    outcomes.filter((one) => one.error !== ''),
-  );
-  const report = { startedAt, error, pruneError: '', data: dataOf(outcomes) };
-  // This write also proves that this manager still leads, before anything is forgotten.
-  await manager.record(report, run);
+/** Goes on from the stored phase. Records the outcome, unless it was cancelled. @throws SkeinError `backup-failed` unless the backup is complete */
+export async function makeBackup(run: Run, details: BackupDetails): Promise<Backup> {
+  const { backup, failure, snapshots, repositoryId } = await (details.phase === 'saving'
+    ? saveAndRecord
+    : findRecorded)(run, details);
   const contents = contentsOf(repositoryId, snapshots, backup.clusterId);
-  await manager.change({ kind: 'contents', contents }, run);
+  await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   await tellLeftOut(run);
-  if (error !== '') {
-    throw backupFailed(`the backup is incomplete, so all earlier ones are kept:\n${error}`);
+  if (failure !== '') {
+    throw backupFailed(failure);
   }
   await forgetExpired(run, snapshots).catch((cause: unknown) => {
-    const pruneError = readableMessage(cause);
-    run.tell({ Note: `Old backups were not removed: ${pruneError}` });
-    return manager.record({ ...report, pruneError, data: [] }, run);
+    run.signal.throwIfAborted();
+    const report = { startedAt: backup.time, error: '', pruneError: readableMessage(cause), data: [] };
+    return run.write({ kind: 'record', report, failure }, [
+      `Old backups were not removed: ${report.pruneError}`,
+    ]);
   });
   return backup;
 }
 
-/** Data that no service uses would fail every backup, and nothing else tells of it. */
-async function failureText(run: Run, failed: readonly Outcome[]): Promise<string> {
-  if (failed.length === 0) {
-    return '';
-  }
-  const unused = (await run.node.backup().getStatus(run)).Data.filter(
-    ({ Name, Node, Unused }) =>
-      Unused && failed.some(({ job }) => job.hostname === Node && job.names.includes(Name)),
+async function saveAndRecord(run: Run, details: BackupDetails): Promise<Recorded> {
+  const startedAt = details.startedAt || run.clock.now();
+  const { outcomes, ...saved } = await saveAll(run, startedAt, details.saved).catch(
+    async (cause: unknown) => {
+      run.signal.throwIfAborted();
+      const error = readableMessage(cause);
+      const data = dataOf((await run.node.backup().plan(run)).map((job) => ({ job, key: '', error })));
+      const failure = `the backup has failed: ${error}`;
+      await run.write({ kind: 'record', report: { startedAt, error, pruneError: '', data }, failure });
+      throw backupFailed(failure);
+    },
   );
-  return [
-    ...failed.map(({ job, error }) => `${titleOf(job)}: ${error}`),
-    ...unused.map(
-      ({ Name, Node }) =>
-        `No service uses ${dataText(Name)}. If nobody needs it, end its backups with \`skein volume release --node ${shellWord(Node)} ${shellWord(Name)}\``,
-    ),
+  const failed = outcomes.filter((one) => one.error !== '');
+  const error = [
+    ...failed.map((one) => `${titleOf(one.job)}: ${one.error}`),
+    ...failed.flatMap(({ job }) => job.advice ?? []),
   ].join('\n');
+  const failure = error && `the backup is incomplete, so all earlier ones are kept:\n${error}`;
+  const report = { startedAt: saved.backup.time, error, pruneError: '', data: dataOf(outcomes) };
+  await run.write({ kind: 'record', report, made: madeOf(saved.backup), failure });
+  return { ...saved, failure };
 }
 
-async function saveAll(run: Run, time: number) {
+async function findRecorded(run: Run, { made, failure }: BackupDetails): Promise<Recorded> {
+  if (made === undefined) {
+    throw backupFailed(failure);
+  }
+  const repositoryId = await openKnown(run.restic, run.backups, run.signal);
+  const snapshots = await run.restic.snapshots(run.signal);
+  return { backup: namedBackup(readBackups(snapshots), made.id), failure, snapshots, repositoryId };
+}
+
+async function saveAll(run: Run, startedAt: number, saved: BackupDetails['saved']) {
   const { restic, signal } = run;
-  const { series, settings } = run.backups;
+  const { series } = run.backups;
   const repositoryId = await openKnown(restic, run.backups, signal);
   const [before, keyIds] = await Promise.all([restic.snapshots(signal), restic.keyIds(signal)]);
   const earlier = readBackups(before).filter((backup) => backup.series === series);
-  const told = await saveParts(run, { keyIds, parts: [...new Set(earlier.flatMap(({ parts }) => parts))] });
-  const keys = told.flatMap(({ key }) => key || []);
-  const number = earlier.reduce((last, backup) => Math.max(last, backup.number), 0) + 1;
-  const { clusterId } = run.node.status();
-  const tags = backupTags({ clusterId, series, number, time, isComplete: keys.length === told.length }, keys);
-  async function* input() {
-    for await (const { data } of run.node
-      .backup()
-      .create({ passphrase: settings.passphrase, useUnlockKey: false }, run)) {
-      yield data;
-    }
-  }
-  const work = workOf(run, "saving the cluster's state");
-  const id = await restic.whenUnlocked(work, () =>
-    restic.backup({ filename: FILENAMES.cluster, input }, tags, work),
-  );
+  const parts = [...new Set(earlier.flatMap((backup) => backup.parts))];
+  const told = await saveParts(run, { keyIds, parts, saved });
+  const id = await closeBackup(run, startedAt, told, earlier);
   const snapshots = await restic.snapshots(signal);
   const backup = readBackups(snapshots).find(({ snapshotId }) => snapshotId.startsWith(id));
   if (backup === undefined) {
@@ -122,15 +124,52 @@ async function saveAll(run: Run, time: number) {
   return { backup, outcomes, snapshots, repositoryId };
 }
 
+/** Saves the cluster's state, whose tags name the parts. @returns the snapshot's id */
+async function closeBackup(
+  run: Run,
+  startedAt: number,
+  told: readonly Outcome[],
+  earlier: readonly Backup[],
+): Promise<string> {
+  const { restic, node, backups } = run;
+  const keys = told.flatMap(({ key }) => key || []);
+  const isComplete = keys.length === told.length;
+  // An earlier attempt may have come as far. If its parts differ, this one must count as the newer backup.
+  const closed = earlier.filter(({ time }) => time >= startedAt && time < startedAt + MAX_CLOSINGS);
+  const twin = closed.find(
+    (one) =>
+      one.isComplete === isComplete &&
+      same(
+        one.parts.map(({ key }) => key),
+        keys,
+      ),
+  );
+  if (twin !== undefined) {
+    return twin.snapshotId;
+  }
+  const time = startedAt + closed.length;
+  const number = earlier.reduce((last, backup) => Math.max(last, backup.number), 0) + 1;
+  const tags = backupTags(
+    { clusterId: node.status().clusterId, series: backups.series, number, time, isComplete },
+    keys,
+  );
+  async function* input() {
+    const request = { passphrase: backups.settings.passphrase, useUnlockKey: false };
+    for await (const { data } of node.backup().create(request, run)) {
+      yield data;
+    }
+  }
+  const work = workOf(run, "saving the cluster's state");
+  return restic.whenUnlocked(work, () => restic.backup({ filename: FILENAMES.cluster, input }, tags, work));
+}
+
 async function saveParts(run: Run, earlier: Earlier): Promise<readonly Outcome[]> {
   const done = new Map<string, Outcome>();
-  const jobId = ({ kind, names, nodeId, data }: BackupJob) =>
-    JSON.stringify([names, kind === 'image' ? '' : nodeId, data.map(({ expected }) => expected?.mark)]);
   const movesEndAt = run.clock.monotonic() + MOVE_WAIT_MS;
   for (let plans = 1; ; plans += 1) {
     let jobs = await run.node.backup().plan(run);
-    // A node gives a part up when a move begins. The move may fail, and leave the data where it was.
-    const interrupted = jobs.filter((job) => job.isMoving && done.get(jobId(job))?.error !== '');
+    // A node gives a part up when a move or a restore begins. That may fail, and leave the data where it was.
+    const interrupted = jobs.filter((job) => job.isBusy && done.get(jobId(job))?.error !== '');
     if (interrupted.length > 0 && run.clock.monotonic() < movesEndAt) {
       for (const job of interrupted) {
         done.delete(jobId(job));
@@ -154,41 +193,64 @@ async function saveParts(run: Run, earlier: Earlier): Promise<readonly Outcome[]
   }
 }
 
+function jobId({ kind, names, nodeId, data }: BackupJob): string {
+  return JSON.stringify([
+    names,
+    kind === 'image' ? '' : nodeId,
+    data.map(({ expected }) => markText(expected?.mark)),
+  ]);
+}
+
 /** @param limitAt by the monotonic clock */
 async function planAfterMoves(run: Run, limitAt: number): Promise<readonly BackupJob[]> {
   for (;;) {
     const jobs = await run.node.backup().plan(run);
-    const moving = jobs.find(({ isMoving }) => isMoving);
-    if (moving === undefined || run.clock.monotonic() >= limitAt) {
+    const busy = jobs.find(({ isBusy }) => isBusy);
+    if (busy === undefined || run.clock.monotonic() >= limitAt) {
       return jobs;
     }
-    run.tell({ Progress: `${titleOf(moving)}: waiting for its move` });
+    run.tell({ Progress: `${titleOf(busy)}: waiting, because ${busy.obstacle}` });
     await run.clock.sleep(MOVE_LOOK_MS, run.signal);
   }
 }
 
 /** @returns the part's key */
-async function savePart(run: Run, job: BackupJob, { parts, keyIds }: Earlier): Promise<string> {
-  const { kind, names, nodeId, obstacle } = job;
-  const { series, settings } = run.backups;
+async function savePart(run: Run, job: BackupJob, { parts, keyIds, saved }: Earlier): Promise<string> {
+  const { kind, names, nodeId, data, dump, obstacle } = job;
+  const { series } = run.backups;
+  const { target, maxPauseMs } = run.backups.settings;
   const alike = parts.filter((part) => part.kind === kind && names.some((name) => part.paths.has(name)));
   const unchanged = alike.find(
     ({ paths }) => kind === 'image' && (obstacle !== '' || same([...paths.keys()], names)),
   );
-  if (unchanged !== undefined) {
-    return unchanged.key;
+  const known = saved.find((one) => one.job === jobId(job)) ?? unchanged;
+  if (known !== undefined) {
+    return known.key;
   }
   if (obstacle !== '') {
     throw backupFailed(obstacle);
   }
   const parent = alike.find((part) => part.nodeId === nodeId)?.snapshotId ?? '';
-  const order = { ...job, series, parent, keyIds, maxPauseMs: settings.maxPauseMs };
-  const saved = await withTimeLimit({ clock: run.clock, limitMs: PART_MS, signal: run.signal }, (signal) =>
-    orderFrom({ ...run, signal }, nodeId, 'save', titleOf(job), order),
+  const order = {
+    kind,
+    names,
+    nodeId,
+    data,
+    ...(dump && { dump }),
+    series,
+    parent,
+    keyIds,
+    target,
+    maxPauseMs,
+  };
+  const { key, pausedMs } = await withTimeLimit(
+    { clock: run.clock, limitMs: PART_MS, signal: run.signal },
+    (signal) => orderFrom({ ...run, signal }, nodeId, 'save', titleOf(job), order),
   );
-  const seconds = saved.float('PausedMs') / 1_000;
-  run.tell({ Note: `Saved ${titleOf(job)}${seconds > 0 ? ` (paused for ${seconds.toFixed(1)} s)` : ''}` });
-  return saved.string('Key');
+  const seconds = pausedMs / 1_000;
+  const note = `Saved ${titleOf(job)}${seconds > 0 ? ` (paused for ${seconds.toFixed(1)} s)` : ''}`;
+  await run.write({ kind: 'saved', job: jobId(job), key }, [note]);
+  return key;
 }
 
 function workOf({ signal, tell }: Run, title: string): Work {

@@ -2,7 +2,6 @@
 // have joined.
 import { same } from '../../shared/model/same.ts';
 import type { BackupTarget, Loss } from '../../shared/model/volumes/backup.ts';
-import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type Backup, FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Restic } from '../../worker/backup/restic.ts';
@@ -10,6 +9,7 @@ import type { LocalImageStore } from '../../worker/image/local_store.ts';
 import type { RestoreRequest } from '../api/backend.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 import { backupsUpTo, idOf, type Moment, timeOf } from './choose.ts';
+import { contextOf } from './journal.ts';
 import type { BackupNode } from './run.ts';
 
 export interface ClusterRestore {
@@ -30,7 +30,7 @@ export async function restoreCluster(
   { target, passphrase, moment, loss, addresses }: ClusterRestore,
   { signal, tell }: Followed,
 ): Promise<Backup> {
-  const context: CallContext = { peer: { kind: 'local' }, signal };
+  const context = contextOf(signal);
   const stored = async () => (await node.backup().getSettings(context)).backups;
   const { state, clusterId } = node.status();
   if (state !== 'inactive' && (await stored())?.isPaused !== true) {

@@ -4,8 +4,9 @@ import { BEFORE_LOADING, earlierDataText } from '../../shared/api/backups.ts';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { readableMessage } from '../../shared/errors.ts';
+import type { RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
+import type { RestoredData, RestoreGroup } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
@@ -19,33 +20,40 @@ const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
 /** Longer than the usual grace periods of databases. */
 const STOP_WAIT = { everyMs: 250, limitMs: 120_000 };
 
-/** Restores as much as it can. @throws SkeinError `backup-failed` with all that is left */
-export async function restoreHomes(run: Run, wish: RestoreWish, moment: Moment): Promise<void> {
+/** Restores as much as it can of what is not committed yet. @throws SkeinError `backup-failed` with all that is left */
+export async function restoreHomes(run: Run, restore: RestoreDetails): Promise<void> {
   const { node, restic, signal } = run;
-  const backups = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
-  const choose = (data: RestoredData) => choosePart(backups, moment, data);
-  const problems: string[] = [];
-  await eachOf(byNode(await prepare(run, wish)), NODES_AT_ONCE, signal, async (groups) => {
+  const { latestAt } = restore;
+  const all = readBackups(await restic.snapshots(signal)).filter(
+    ({ time }) => latestAt === 0 || time <= latestAt,
+  );
+  const backups = backupsUpTo(all, restore, node.status().clusterId);
+  if (latestAt === 0) {
+    await run.write({ kind: 'chosen', latestAt: backups[0].time });
+  }
+  const choose = (data: RestoredData) => choosePart(backups, restore, data);
+  const problems = [...restore.lacks];
+  await eachOf(byNode(await prepare(run, restore)), NODES_AT_ONCE, signal, async (groups) => {
     for (const group of groups) {
-      const left = await restoreGroup(run, wish, moment, group, choose).catch((error: unknown) => [
+      const left = await restoreGroup(run, restore, group, choose).catch((error: unknown) => [
         `${group.data.map(({ name }) => dataText(name)).join(', ')} was not restored: ${readableMessage(error)}`,
       ]);
       signal.throwIfAborted();
       problems.push(...left);
     }
   });
-  if (wish.names.length === 0) {
+  if (restore.names.length === 0) {
     await tellUnrestored(run);
   }
   if (problems.length > 0) {
-    throw backupFailed(problems.join('\n'));
+    throw backupFailed([...new Set(problems)].join('\n'));
   }
 }
 
-async function prepare(run: Run, wish: RestoreWish): Promise<readonly RestoreGroup[]> {
+async function prepare(run: Run, restore: RestoreDetails): Promise<readonly RestoreGroup[]> {
   let groups: readonly RestoreGroup[] = [];
   await poll({ ...STOP_WAIT, clock: run.clock, signal: run.signal }, async () => {
-    groups = await run.node.backup().prepareRestore(wish, run);
+    groups = await run.node.backup().prepareRestore(restore, run);
     if (groups.some(({ isStopping }) => isStopping)) {
       run.tell({ Progress: 'waiting until the tasks have ended' });
       return undefined;
@@ -58,22 +66,21 @@ async function prepare(run: Run, wish: RestoreWish): Promise<readonly RestoreGro
 /** @returns a sentence for each piece of the group that the backups cannot bring back */
 async function restoreGroup(
   run: Run,
-  wish: RestoreWish,
-  moment: Moment,
+  restore: RestoreDetails,
   group: RestoreGroup,
   choose: (data: RestoredData) => Chosen | undefined,
 ): Promise<readonly string[]> {
-  const isNew = wish.as !== '';
+  const isNew = restore.as !== '';
   const lacks = new Map<string, string>();
   const found = group.data.flatMap((data) => {
     const last = choose(data);
     if (last !== undefined && (isNew || last.part.kind === 'files')) {
       return { ...last, data };
     }
-    lacks.set(data.name, lackText(data, last, moment));
+    lacks.set(data.name, lackText(data, last, restore));
     return [];
   });
-  if (found.length === 0 || wish.names.some((name) => lacks.has(name))) {
+  if (found.length === 0 || restore.names.some((name) => lacks.has(name))) {
     return [...lacks.values()];
   }
   if (group.obstacle !== '') {
@@ -82,33 +89,44 @@ async function restoreGroup(
   if (group.note !== undefined) {
     run.tell({ Note: group.note });
   }
-  const fetches = found.map(({ data, part }) => fetchOf(data, part, wish.as));
-  const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, { fetches });
-  for (const name of answer.strings('Aside')) {
+  const fetches = found.map(({ data, part }) => fetchOf(data, part, restore.as));
+  const { target } = run.backups.settings;
+  const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, {
+    target,
+    fetches,
+  });
+  for (const name of answer.aside) {
     run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
+  }
+  const notes = found.flatMap((one) => restoredNotes(one, one.data, group, restore.as));
+  if (isNew) {
+    // First, because another attempt would find the name taken.
+    await run.write({ kind: 'copied' }, notes);
   }
   await untilReported(run, group.nodeId, fetches);
   if (!isNew) {
-    const restored = found.map(({ data, backup }) => ({ ...data, restoredFrom: backup.time }));
-    await run.node.backup().commitRestore({ ...group, data: restored }, run);
-  }
-  for (const { data, backup, part, earlier, newer } of found) {
-    run.tell({
-      Note: `Restored ${dataText(wish.as || data.name)} on ${group.hostname} from backup ${sourceText(backup)}`,
-    });
-    if (earlier !== undefined) {
-      run.tell({ Note: earlierDataText(sourceText(earlier)) });
-    }
-    if (newer !== undefined) {
-      run.tell({
-        Note: `Backup ${sourceText(newer)} is newer, but has other data than the home had last. To get that, name it with --backup`,
-      });
-    }
-    for (const Note of differences(data, part, wish.as)) {
-      run.tell({ Note });
-    }
+    const data = found.map((one) => ({ ...one.data, restoredFrom: one.backup.time }));
+    await run.write({ kind: 'commit', group: { ...group, data }, lacks: [...lacks.values()] }, notes);
   }
   return [...lacks.values()];
+}
+
+function restoredNotes(
+  { backup, part, earlier, newer }: Chosen,
+  data: RestoredData,
+  { hostname }: RestoreGroup,
+  as: string,
+): readonly string[] {
+  const notes = [`Restored ${dataText(as || data.name)} on ${hostname} from backup ${sourceText(backup)}`];
+  if (earlier !== undefined) {
+    notes.push(earlierDataText(sourceText(earlier)));
+  }
+  if (newer !== undefined) {
+    notes.push(
+      `Backup ${sourceText(newer)} is newer, but has other data than the home had last. To get that, name it with --backup`,
+    );
+  }
+  return [...notes, ...differences(data, part, as)];
 }
 
 /** So that the next command finds the volumes. On a node without marks, an older report would also end their new homes. */

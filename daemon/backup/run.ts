@@ -6,13 +6,17 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
+import { type BackupMethods, backupSteps } from '../../shared/wire/methods/backup_steps.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Restic } from '../../worker/backup/restic.ts';
 import { type Followed, followNode } from '../api/remote/follow_node.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
+import type { Journal } from './journal.ts';
 
 /** More would only share the same line to the repository. */
 export const NODES_AT_ONCE = 4;
+
+export type NodeStep = Exclude<keyof BackupMethods, 'work'>;
 
 export type BackupNode = Pick<
   SwarmNode,
@@ -20,7 +24,7 @@ export type BackupNode = Pick<
 >;
 
 /** It is also the context of calls to the manager. */
-export interface Run extends Followed, CallContext {
+export interface Run extends Journal, CallContext {
   readonly clock: Clock;
   readonly node: BackupNode;
   readonly backups: ClusterBackups;
@@ -28,14 +32,14 @@ export interface Run extends Followed, CallContext {
 }
 
 /** @param title goes before each line of progress */
-export async function orderFrom(
+export async function orderFrom<Step extends NodeStep>(
   run: Run,
   nodeId: Id,
-  verb: 'save' | 'restore' | 'unlock' | 'unnamed',
+  step: Step,
   title: string,
-  order: object,
-): Promise<Fields> {
-  const { node, backups, signal } = run;
+  order: BackupMethods[Step]['request'],
+): Promise<BackupMethods[Step]['answer']> {
+  const { node, signal } = run;
   const { leader, leaderNodeId } = await node.managerState();
   // A former leader still reaches the nodes, but it would pause their writers for a result that it cannot record.
   if (!leader && leaderNodeId !== '') {
@@ -43,12 +47,12 @@ export async function orderFrom(
   }
   const tell: Followed['tell'] = ({ Progress, Note }) =>
     run.tell(Note === undefined ? { Progress: `${title}: ${Progress}` } : { Note });
-  const body = verb === 'unnamed' ? order : { ...order, target: backups.settings.target };
   run.tell({ Progress: title });
-  return new Fields(
-    await followNode(node.openChannel(nodeId), `/skein/backups/node/${verb}`, body, { signal, tell }),
-    'Result',
-  );
+  const answer = await followNode(node.openChannel(nodeId), `/skein/backups/node/${step}`, order, {
+    signal,
+    tell,
+  });
+  return backupSteps.readAnswer(step, new Fields(answer, 'Result'));
 }
 
 /** The nodes that are up and take the orders of this release. */

@@ -253,6 +253,13 @@ export function removalWay(view: ReadView, name: string, site: Site): Way {
     : way('remove', 'delete it with', [`skein volume rm ${which}`]);
 }
 
+/** For a home that no service uses, and whose backups fail. */
+export function unusedWay(view: ReadView, name: string, site: Site): Way {
+  return way('remove', 'end its backups with', [
+    `skein volume release --node ${referenceOf(view, site)} ${shellWord(name)}`,
+  ]);
+}
+
 function returnWay(on: Case): Way {
   const { view, home, names, tasks } = on;
   const node = view.get('node', home.nodeId);

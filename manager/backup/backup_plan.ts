@@ -5,15 +5,18 @@ import type { ImagePin, KeptImage } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { unsavedText } from '../../shared/model/volumes/backup.ts';
+import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
-import { localHomes, methodOf } from './status/backups.ts';
+import { isUnused, localHomes, methodOf } from './status/backups.ts';
 import { expectedAt } from '../homes/marks.ts';
 import { unsettledMoves } from '../operations/move_records.ts';
 import { type CopyRecord, usersOn } from '../homes/records.ts';
 import { hostText } from '../advice/words/waits.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
+import { isBeingRestored } from './turns.ts';
+import { unusedWay } from '../advice/advice.ts';
 import { groupHomes, type HomeGroup } from './groups.ts';
 
 export interface ImageCopy {
@@ -99,6 +102,7 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
       ...(jobs.get(key)?.data ?? []),
       { name, ...(expected && { expected }), without: method.kind === 'files' ? method.without : [] },
     ].sort((a, b) => (a.name < b.name ? -1 : 1));
+    const advice = [...(jobs.get(key)?.advice ?? []), ...adviceFor(view, home)];
     jobs.set(key, {
       kind: dump === undefined ? 'files' : 'dump',
       names: data.map((one) => one.name),
@@ -106,7 +110,8 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
       ...place,
       obstacle,
       ...(dump && { dump }),
-      ...(place.obstacle === '' && isMoving(view, home) && { isMoving: true }),
+      ...(place.obstacle === '' && busyText(view, home) !== '' && { isBusy: true }),
+      ...(advice.length > 0 && { advice }),
     });
   }
   return [...jobs.values()];
@@ -114,10 +119,22 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
 
 /** Data that is not the one last written must never become the last good backup of its generation. */
 function obstacleOf(view: ReadView, home: CopyRecord): string {
+  return busyText(view, home) || (home.copy.trouble === undefined ? '' : unsavedText(home.copy.trouble));
+}
+
+function busyText(view: ReadView, home: CopyRecord): string {
   if (isMoving(view, home)) {
     return 'it is being moved';
   }
-  return home.copy.trouble === undefined ? '' : unsavedText(home.copy.trouble);
+  return isBeingRestored(view, home.spec.name) ? 'it is being restored' : '';
+}
+
+/** Data that no service uses would fail every backup, and nothing else tells of it. */
+function adviceFor(view: ReadView, home: CopyRecord): readonly string[] {
+  const { name } = home.spec;
+  return isUnused(view, home)
+    ? [`No service uses ${dataText(name)}. If nobody needs it, ${unusedWay(view, name, home.copy).text}`]
+    : [];
 }
 
 /** The node refuses to save a volume until it has learned that the move is over. A move that waits has not reached it. */

@@ -1,5 +1,10 @@
-// Errors of backup files. No message contains a secret.
+// Errors of backups and their files. No message contains a secret.
 import { SkeinError } from '../../shared/errors.ts';
+
+/** `backup-failed` (conflict): a backup or a restore cannot begin, or has failed for good. */
+export function backupFailed(reason: string): SkeinError {
+  return new SkeinError('conflict', 'backup-failed', reason);
+}
 
 /** `backup-damaged` (invalid): the file is not a backup, is incomplete, or was changed. */
 export function backupDamaged(problem: string, cause?: unknown): SkeinError {

@@ -20,6 +20,12 @@ import { copyOn, putCopy } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { lastSaved, nextAfter, oldAfter, savedNames, withLastGood } from './status/backup_outcomes.ts';
+import { endWorkOfSavedState, makeRoom } from './turns.ts';
+
+/** The store, or an attempt's way to it. */
+export type Writer = Pick<Store, 'view' | 'now'> & {
+  update(write: (tx: WriteTransaction) => void): Promise<void>;
+};
 
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */
@@ -27,10 +33,13 @@ const BATCH = 50;
 const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, times: [], data: [] };
 
 /** @param series is used if the cluster has none */
-export async function changeBackups(store: Store, change: BackupChange, series: Id): Promise<void> {
+export async function changeBackups(store: Writer, change: BackupChange, series: Id): Promise<void> {
   const before = clusterOf(store.view)?.backups;
   const contents = contentsAfter(change, before);
   await store.update((tx) => {
+    if (change.kind !== 'contents' && change.kind !== 'unnamed') {
+      makeRoom(tx);
+    }
     const backups = changed(tx, change, series);
     putBackups(tx, backups && contents ? withContents(tx, backups, contents) : backups);
   });
@@ -51,30 +60,56 @@ export async function changeBackups(store: Store, change: BackupChange, series: 
   });
 }
 
-export async function recordBackup(store: Store, report: BackupReport): Promise<void> {
+/** @param close commits the last write, which has the outcome of the whole backup */
+export async function recordBackup(store: Writer, report: BackupReport, close = store): Promise<void> {
   const schedule = clusterOf(store.view)?.backups?.settings.schedule;
-  if (schedule === undefined) {
-    return;
+  if (schedule !== undefined) {
+    const tried = { startedAt: report.startedAt, schedule, now: store.now() };
+    await putOutcomes(store, report.data, ({ error, holds }, copy) => ({
+      ...outcomeOf(tried, error, copy.backup),
+      ...(error === '' && { holds }),
+    }));
   }
-  const dueAt = nextAfter(schedule, store.now());
+  await close.update((tx) => recordOutcome(tx, report));
+}
+
+export function recordOutcome(
+  tx: WriteTransaction,
+  { startedAt, error, pruneError }: Omit<BackupReport, 'data'>,
+): void {
+  const backups = clusterOf(tx)?.backups;
+  if (backups !== undefined) {
+    const { schedule } = backups.settings;
+    putBackups(tx, {
+      ...backups,
+      dueAt: nextAfter(schedule, tx.now),
+      outcome: outcomeOf({ startedAt, schedule, now: tx.now }, error, backups.outcome),
+      pruneError: beginningOf(pruneError, MAX_ERROR_LENGTH),
+    });
+  }
+}
+
+export function skipDueBackup(tx: WriteTransaction): void {
+  const backups = clusterOf(tx)?.backups;
+  if (backups !== undefined) {
+    putBackups(tx, { ...backups, dueAt: nextAfter(backups.settings.schedule, tx.now) });
+  }
+}
+
+function outcomeOf(
+  {
+    startedAt,
+    schedule,
+    now,
+  }: { readonly startedAt: number; readonly schedule: string; readonly now: number },
+  error: string,
+  before = NO_OUTCOME,
+): BackupOutcome {
   // The next backup may take as long as this one.
-  const oldAt = oldAfter(schedule, store.now()) + store.now() - report.startedAt;
-  const outcome = (error: string, before = NO_OUTCOME): BackupOutcome =>
-    error === ''
-      ? { goodAt: report.startedAt, oldAt, error }
-      : { ...before, error: beginningOf(error, MAX_ERROR_LENGTH) };
-  await putOutcomes(store, report.data, ({ error, holds }, copy) => ({
-    ...outcome(error, copy.backup),
-    ...(error === '' && { holds }),
-  }));
-  await store.update((tx) => {
-    const backups = clusterOf(tx)?.backups;
-    const pruneError = beginningOf(report.pruneError, MAX_ERROR_LENGTH);
-    putBackups(
-      tx,
-      backups && { ...backups, dueAt, outcome: outcome(report.error, backups.outcome), pruneError },
-    );
-  });
+  const oldAt = oldAfter(schedule, now) + now - startedAt;
+  return error === ''
+    ? { goodAt: startedAt, oldAt, error }
+    : { ...before, error: beginningOf(error, MAX_ERROR_LENGTH) };
 }
 
 /** For a home that has just got the files of the backup of that time. Later backups have other data. */
@@ -88,6 +123,7 @@ export function noteRestoredFiles(tx: WriteTransaction, name: string, nodeId: Id
 
 /** The first write of a restored cluster. */
 export function noteRestore(tx: WriteTransaction, series: Id, lost: readonly Node[]): void {
+  endWorkOfSavedState(tx);
   const cluster = clusterOf(tx);
   if (cluster?.backups === undefined) {
     return;
@@ -217,16 +253,16 @@ function putBackups(tx: WriteTransaction, backups: ClusterBackups | undefined): 
 }
 
 async function putOutcomes<T extends { readonly name: string; readonly nodeId: Id }>(
-  store: Store,
+  store: Writer,
   data: readonly T[],
-  outcomeOf: (one: T, copy: Copy) => BackupOutcome,
+  outcomeFor: (one: T, copy: Copy) => BackupOutcome,
 ): Promise<void> {
   for (let at = 0; at < data.length; at += BATCH) {
     await store.update((tx) => {
       for (const one of data.slice(at, at + BATCH)) {
         const copy = copyOn(tx, one.name, one.nodeId);
         if (copy !== undefined) {
-          putOutcome(tx, one.name, copy, outcomeOf(one, copy));
+          putOutcome(tx, one.name, copy, outcomeFor(one, copy));
         }
       }
     });

@@ -7,16 +7,20 @@ import { newId } from '../../shared/ids.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type {
+  Advance,
+  AttemptId,
   BackupChange,
   BackupJob,
   BackupPart,
-  BackupReport,
   BackupRequest,
   BackupService,
+  BackupWork,
+  BeginRequest,
+  Begun,
   RestoredData,
   RestoreGroup,
-  RestoreWish,
 } from '../../shared/protocol/backup.ts';
+import type { RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
 import type { RaftNode } from '../raft/api.ts';
@@ -25,9 +29,13 @@ import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
 import { backupStatus } from './status/backups.ts';
 import { dataJobs, type ImageCopy, imageJobs } from './backup_plan.ts';
-import { changeBackups, inheritLabels, recordBackup } from './records.ts';
+import { changeBackups, inheritLabels, recordBackup, type Writer } from './records.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 import { commitRestore, describeData, planRestore } from './restore_plan.ts';
+import { type BackupDrivers, showWork } from './drivers.ts';
+import { restOfRestore } from './restore_rest.ts';
+import { afterStep } from './steps.ts';
+import { beginWork, requireNoRestore } from './turns.ts';
 
 /** After an election, nodes need a moment to call in and to list their images. */
 const REPORTS = { everyMs: 100, limitMs: 30_000 };
@@ -38,6 +46,7 @@ export interface BackupMakerDependencies {
   readonly raft: Pick<RaftNode, 'readBarrier' | 'status'>;
   readonly images: { readonly isComplete: boolean; copies(): readonly ImageCopy[] };
   readonly volumes: VolumePlaces;
+  readonly drivers: Pick<BackupDrivers, 'attemptOf'>;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -92,18 +101,10 @@ export class BackupMaker implements BackupService {
   }
 
   async plan({ signal }: CallContext): Promise<readonly BackupJob[]> {
-    const { store, raft, images, clock } = this.dependencies;
-    const leads = () => raft.status().raftId === raft.status().leaderId;
+    const { store, raft, images } = this.dependencies;
     await raft.readBarrier(signal);
-    await poll({ ...REPORTS, clock, signal }, () => images.isComplete || !leads() || undefined);
-    if (!leads()) {
-      throw new SkeinError('unavailable', 'leader-changed', 'another manager leads now: try again');
-    }
+    await this.untilNodesHaveCalled(signal);
     return [...dataJobs(store.view), ...imageJobs(store.view, images.copies())];
-  }
-
-  record(report: BackupReport): Promise<void> {
-    return recordBackup(this.dependencies.store, report);
   }
 
   async describeData({
@@ -116,17 +117,82 @@ export class BackupMaker implements BackupService {
     return describeData(this.dependencies.store.view, name, nodeId);
   }
 
-  async prepareRestore(wish: RestoreWish, { signal }: CallContext): Promise<readonly RestoreGroup[]> {
+  async prepareRestore(restore: RestoreDetails, { signal }: CallContext): Promise<readonly RestoreGroup[]> {
     const { store, raft } = this.dependencies;
     await raft.readBarrier(signal);
-    await inheritLabels(store);
-    return planRestore(store.view, wish);
+    return restOfRestore(store.view, restore);
   }
 
-  commitRestore(group: RestoreGroup): Promise<void> {
-    return this.dependencies.store.update((tx) =>
-      commitRestore({ tx, places: this.dependencies.volumes }, group),
-    );
+  async begin(request: BeginRequest, { signal }: CallContext): Promise<Begun> {
+    const { store, raft, random } = this.dependencies;
+    const { wish } = request;
+    await raft.readBarrier(signal);
+    if (wish.kind === 'restore') {
+      await inheritLabels(store);
+    }
+    return store.update((tx) => {
+      const data = wish.kind === 'restore' ? planRestore(tx, wish).flatMap((group) => group.data) : [];
+      return beginWork(
+        tx,
+        newId(random),
+        request,
+        data.map(({ name, from, wasLost }) => ({ name, from, wasLost })),
+      );
+    });
+  }
+
+  async getWork({ id, round }: AttemptId, { signal }: CallContext): Promise<BackupWork> {
+    const { store, raft } = this.dependencies;
+    await raft.readBarrier(signal);
+    if (round > 1) {
+      await this.untilNodesHaveCalled(signal);
+    }
+    const operation = store.view.get('operation', id);
+    if (operation?.kind !== 'backup' && operation?.kind !== 'restore') {
+      throw new SkeinError('not-found', 'no-such-operation', `no backup or restore has the id ${id}`);
+    }
+    return operation;
+  }
+
+  async advance({ attempt: id, step, notes }: Advance): Promise<void> {
+    const { store, drivers, volumes, random } = this.dependencies;
+    const attempt = id && drivers.attemptOf(id);
+    const writer = (isLast: boolean): Writer => ({
+      get view() {
+        return store.view;
+      },
+      now: () => store.now(),
+      update: (write) =>
+        attempt?.write((operation, tx) => {
+          write(tx);
+          return isLast ? afterStep(operation, step, notes) : operation;
+        }) ?? store.update(write),
+    });
+    switch (step.kind) {
+      case 'change':
+        return changeBackups(writer(false), step.change, newId(random));
+      case 'record':
+        return recordBackup(writer(false), step.report, writer(true));
+      case 'forgetting':
+        return writer(true).update(requireNoRestore);
+      case 'commit':
+        return writer(true).update((tx) => commitRestore({ tx, places: volumes }, step.group));
+      default:
+        return attempt?.write((operation) => afterStep(operation, step, notes));
+    }
+  }
+
+  async show({ attempt, text }: { readonly attempt: AttemptId; readonly text: string }): Promise<void> {
+    showWork(this.dependencies.drivers.attemptOf(attempt), 'busy', text);
+  }
+
+  private async untilNodesHaveCalled(signal: AbortSignal): Promise<void> {
+    const { raft, images, clock } = this.dependencies;
+    const leads = () => raft.status().raftId === raft.status().leaderId;
+    await poll({ ...REPORTS, clock, signal }, () => images.isComplete || !leads() || undefined);
+    if (!leads()) {
+      throw new SkeinError('unavailable', 'leader-changed', 'another manager leads now: try again');
+    }
   }
 }
 

@@ -115,6 +115,11 @@ export interface ListedBackup {
   readonly LastOf?: readonly string[];
 }
 
+/** The result of a call with `Detach`. Earlier releases ignore that field, and answer when the work has ended. */
+export interface BegunJson {
+  readonly Operation: string;
+}
+
 /** A line of a long call. The call has succeeded only if a line has `Result`. */
 export interface WorkLine<T = unknown> {
   /** Replaces the progress before it. */

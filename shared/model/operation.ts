@@ -1,5 +1,6 @@
 // Long work that the leader drives, and that outlives its client and an election. docs/design/operations.md explains it.
 import type { Id, Meta } from './meta.ts';
+import type { BackupDetails, RestoreDetails } from './volumes/backup_work.ts';
 import type { MoveWork } from './volumes/data_move.ts';
 
 export type OperationState = 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
@@ -31,7 +32,10 @@ export interface OperationBase {
 }
 
 /** What a kind needs to go on after an election. */
-export type OperationDetails = { readonly kind: 'move'; readonly move: MoveWork };
+export type OperationDetails =
+  | { readonly kind: 'move'; readonly move: MoveWork }
+  | { readonly kind: 'backup'; readonly backup: BackupDetails }
+  | { readonly kind: 'restore'; readonly restore: RestoreDetails };
 
 export type Operation = OperationBase & OperationDetails;
 export type OperationKind = Operation['kind'];
@@ -58,6 +62,10 @@ export function phaseOf(details: OperationDetails): string {
   switch (details.kind) {
     case 'move':
       return details.move.phase;
+    case 'backup':
+      return details.backup.phase;
+    case 'restore':
+      return details.restore.latestAt === 0 ? 'choosing' : 'restoring';
   }
 }
 

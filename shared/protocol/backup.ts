@@ -1,10 +1,15 @@
 // Backups of the cluster: asked for by the local daemon, answered by its own manager, never passed on. So calls that
-// write work only on the leader, whose daemon drives backups and restores.
+// write work only on the leader, whose daemon does the work of backups and restores.
 import type { BackupStatus } from '../api/backups.ts';
 import type { Id, Labels } from '../model/meta.ts';
 import type { BackupSettings, ClusterBackups, SavedForm } from '../model/volumes/backup.ts';
+import type { OperationDetails } from '../model/operation.ts';
+import type { MadeBackup, RestoreDetails } from '../model/volumes/backup_work.ts';
 import type { ExpectedData } from '../model/volumes/mark.ts';
 import type { CallContext } from './peer.ts';
+
+/** Ends work that hangs. A week restores 7 TB at 100 Mbit/s. */
+export const WORK_MS = 7 * 86_400_000;
 
 export interface BackupRequest {
   /** At least eight characters; empty with `useUnlockKey`. */
@@ -68,8 +73,10 @@ export interface BackupJob {
   readonly dump?: { readonly taskId: Id; readonly command: string };
   /** Why it cannot be done. Empty if it can. */
   readonly obstacle: string;
-  /** The obstacle is a move, so it will pass. */
-  readonly isMoving?: true;
+  /** The obstacle is a move or a restore, so it will pass. */
+  readonly isBusy?: true;
+  /** What a person can do if the job fails. */
+  readonly advice?: readonly string[];
 }
 
 export interface BackupReport {
@@ -128,6 +135,53 @@ export interface RestoreGroup {
   readonly note?: string;
 }
 
+export type BackupWork = Extract<OperationDetails, { readonly kind: 'backup' | 'restore' }>;
+
+export interface BeginRequest {
+  readonly wish:
+    | { readonly kind: 'backup'; readonly isScheduled: boolean }
+    | { readonly kind: 'forget'; readonly ids: readonly string[] }
+    | ({ readonly kind: 'restore'; readonly backup: string; readonly at?: number | undefined } & RestoreWish);
+  readonly author: string;
+}
+
+export interface Begun {
+  /** Of the operation. Empty while a manager lacks the feature `operations`: the daemon then does the work at once. */
+  readonly id: Id;
+  readonly work: BackupWork;
+}
+
+export interface AttemptId {
+  /** Of the operation. */
+  readonly id: Id;
+  readonly round: number;
+}
+
+/** What the work writes to the store. */
+export type WorkStep =
+  | { readonly kind: 'notes' }
+  | { readonly kind: 'change'; readonly change: BackupChange }
+  | { readonly kind: 'saved'; readonly job: string; readonly key: string }
+  | {
+      readonly kind: 'record';
+      readonly report: BackupReport;
+      readonly made?: MadeBackup;
+      readonly failure: string;
+    }
+  /** Refused while a restore waits or runs. */
+  | { readonly kind: 'forgetting' }
+  | { readonly kind: 'chosen'; readonly latestAt: number }
+  /** A restore under another name changes no home. */
+  | { readonly kind: 'copied' }
+  | { readonly kind: 'commit'; readonly group: RestoreGroup; readonly lacks: readonly string[] };
+
+export interface Advance {
+  /** Absent for work that is no operation. */
+  readonly attempt?: AttemptId;
+  readonly step: WorkStep;
+  readonly notes: readonly string[];
+}
+
 export interface BackupService {
   /** The sealed file from beginning to end. */
   create(request: BackupRequest, context: CallContext): AsyncIterable<BackupPart>;
@@ -136,13 +190,18 @@ export interface BackupService {
   getStatus(context: CallContext): Promise<BackupStatus>;
   change(change: BackupChange, context: CallContext): Promise<void>;
   plan(context: CallContext): Promise<readonly BackupJob[]>;
-  record(report: BackupReport, context: CallContext): Promise<void>;
   /** Any manager answers, also without a leader. @param data `nodeId` is empty for the only home */
   describeData(
     data: { readonly name: string; readonly nodeId: Id },
     context: CallContext,
   ): Promise<RestoredData>;
-  /** First gives new machines the labels of lost nodes of their names, because constraints may ask for them. */
-  prepareRestore(wish: RestoreWish, context: CallContext): Promise<readonly RestoreGroup[]>;
-  commitRestore(group: RestoreGroup, context: CallContext): Promise<void>;
+  /** The groups that are still to be restored. */
+  prepareRestore(restore: RestoreDetails, context: CallContext): Promise<readonly RestoreGroup[]>;
+  /** Before a restore, new machines get the labels of lost nodes of their names, because constraints may ask for them. */
+  begin(request: BeginRequest, context: CallContext): Promise<Begun>;
+  /** Any manager answers. For a later round, it first waits until the nodes have found the leader. */
+  getWork(attempt: AttemptId, context: CallContext): Promise<BackupWork>;
+  /** Commits the step together with the operation's next form, and only while the attempt holds. */
+  advance(request: Advance, context: CallContext): Promise<void>;
+  show(progress: { readonly attempt: AttemptId; readonly text: string }, context: CallContext): Promise<void>;
 }

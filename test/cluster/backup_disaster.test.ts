@@ -20,6 +20,7 @@ import {
   FOLDER,
   HAS_TOOLS,
   KEYS_FILE,
+  lastOperation,
   REST_TARGET,
   resticArguments,
   SECRET,
@@ -28,6 +29,7 @@ import {
   WAIT_MS,
 } from './backups/bed.ts';
 import { RowClient } from './database/client.ts';
+import { Background } from './support/background.ts';
 import { join, useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
@@ -156,9 +158,23 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
     expect(await skein('h1', 'backup status')).toMatch(/shop_data +h. +files +good/);
   });
 
+  test('a restore outlives its client', async () => {
+    const gate = closeGate('h3', 'restore');
+    const command = await Background.start('h1', ['skein', 'volume', 'restore', '--as=copy', 'counted']);
+    await gate.reached();
+    await command.end();
+    gate.open();
+    await expect
+      .poll(() => lastOperation(cluster, 'h1'), { timeout: WAIT_MS })
+      .toMatchObject({ Kind: 'restore', State: 'done' });
+    expect(existsSync(`${stateOf('h3')}/volumes/copy/_data/n`)).toBe(true);
+  });
+
   test('no password is in an argument, a log or an answer', async () => {
     const answers = await Promise.all(
-      ['/swarm', '/info', '/skein/backups'].map((path) => cluster.on('h1').call('GET', path)),
+      ['/swarm', '/info', '/skein/backups', '/skein/operations'].map((path) =>
+        cluster.on('h1').call('GET', path),
+      ),
     );
     const logs = await Promise.all(cluster.hosts.map(logOf));
     expect(JSON.stringify([resticArguments(), logs, answers])).not.toContain(SECRET);

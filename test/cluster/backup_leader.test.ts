@@ -1,4 +1,4 @@
-// The leader changes during a backup and during a restore. Only the long run has these tests. Each goes on where the one
+// A backup and a restore lose their leader, or are cancelled. Only the long run has these tests. Each goes on where the one
 // before ended.
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -7,6 +7,7 @@ import {
   closeGate,
   HAS_TOOLS,
   KEYS_FILE,
+  lastOperation,
   REST_TARGET,
   skein,
   useBackupBed,
@@ -14,7 +15,7 @@ import {
 } from './backups/bed.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, stateOf } from './support/lab.ts';
+import { type Host, lab, socketOf, stateOf } from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
 import { managerPid, signal } from './support/processes.ts';
 
@@ -49,7 +50,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     await skein('h1', `backup set --keys-file ${KEYS_FILE} --schedule @yearly ${REST_TARGET}`);
   });
 
-  test('fails the backup of a former leader that lives on, and the writer resumes', async () => {
+  test('lets the next leader end the backup of a former one that lives on', async () => {
     const { leader, other } = await roles();
     const gate = closeGate('h4', 'files');
     const backup = attempt(leader, 'backup now');
@@ -58,9 +59,41 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     signal([manager], 'SIGSTOP');
     await replaced(leader, other).finally(() => signal([manager], 'SIGCONT'));
     gate.open();
-    expect(await backup).toMatch(/^1 /);
+    expect(await backup).toMatch(/^0 .*Saved volume data on h4.*is complete/s);
     await expect.poll(count, WAIT).toBeGreaterThan(paused);
-    expect(await status(other)).toMatchObject({ GoodAt: 0 });
+    expect(await skein(other, 'backup ls -q')).toMatch(/^\w+\n$/);
+  });
+
+  test('is not noticed by a client of release 1.1.0, which gets lines and a result', async () => {
+    const { leader, other } = await roles();
+    const gate = closeGate('h4', 'draft');
+    const lines = lab.exec(
+      other,
+      ['curl', '-sS', '--unix-socket', socketOf(other), '--json', '{}', 'http://skein/skein/backups/now'],
+      { timeoutMs: WAIT_MS },
+    );
+    await gate.reached();
+    await lab.stop(leader);
+    await lab.start(leader);
+    gate.open();
+    expect((await lines).stdout).toMatch(
+      /"Progress".*"Note":"Saved volume data.*"Result":\{"ID":"\w{8}".*"Complete":true/s,
+    );
+    expect((await lastOperation(cluster, other)).Attempts).toBeGreaterThan(1);
+  });
+
+  test('is not needed to end a backup: a cancellation resumes the writer, and is no failure', async () => {
+    const { other } = await roles();
+    const gate = closeGate('h4', 'files');
+    const backup = attempt(other, 'backup now');
+    await gate.reached();
+    const paused = count();
+    const { ID, Author } = await lastOperation(cluster, other);
+    expect(Author).toMatch(/^uid 0/);
+    await cluster.on(other).call('POST', `/skein/operations/${ID}/cancel`);
+    expect(await backup).toMatch(/^1 .*cancelled it/s);
+    await expect.poll(count, WAIT).toBeGreaterThan(paused);
+    expect(await status(other)).toMatchObject({ Error: '' });
   });
 
   test('ends the pause of a dead leader, and the next leader makes the backup', async () => {
@@ -68,16 +101,20 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     const gate = closeGate('h4', 'files');
     await skein(leader, 'backup set --schedule', '@every 10s');
     await gate.reached();
+    const { ID, Author } = await lastOperation(cluster, other);
+    expect(Author).toBe('schedule');
     const paused = count();
     await lab.kill(leader);
     await expect.poll(count, WAIT).toBeGreaterThan(paused);
     gate.open();
     await lab.boot(leader);
-    await expect.poll(async () => (await status(other)).GoodAt, WAIT).toBeGreaterThan(0);
+    await expect
+      .poll(() => cluster.on(other).call('GET', `/skein/operations/${ID}`), WAIT)
+      .toMatchObject({ State: 'done' });
     await skein(other, 'backup set --schedule @yearly');
   });
 
-  test('fails a restore without touching the present copy, and the next one works', async () => {
+  test('lets a restore go on, which sets the present copy aside once', async () => {
     const { leader, other } = await roles();
     await skein(other, 'service scale db=0');
     writeFileSync(FILE, 'present');
@@ -85,14 +122,15 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     const restore = attempt(other, 'volume restore data');
     await gate.reached();
     await lab.kill(leader);
-    expect(await restore).toMatch(/^1 /);
-    await expect.poll(() => readdirSync(VOLUMES), WAIT).toEqual(['data']);
-    expect(readFileSync(FILE, 'utf8')).toBe('present');
-    gate.open();
     await replaced(leader, other);
+    expect(readFileSync(FILE, 'utf8')).toBe('present');
     await lab.boot(leader);
+    gate.open();
+    const said = await restore;
+    expect(said).toMatch(/^0 .*Restored volume data on h4/s);
+    const [aside] = /data\.before-\w+/.exec(said) ?? [];
+    await expect.poll(() => readdirSync(VOLUMES).sort(), WAIT).toEqual(['data', aside]);
     await roles();
-    const [aside] = /data\.before-\w+/.exec(await skein(other, 'volume restore data')) ?? [];
     expect(readFileSync(FILE, 'utf8')).toBe('saved');
     expect(readFileSync(`${VOLUMES}/${aside}/_data/file`, 'utf8')).toBe('present');
     await proveNetworks(cluster.hosts, 'h1');

@@ -8,6 +8,7 @@ import { json, text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
 import { forgetNamed } from '../../daemon/backup/forget.ts';
+import { requestJournal } from '../../daemon/backup/journal.ts';
 import { makeBackup } from '../../daemon/backup/make_backup.ts';
 import { readDump } from '../../daemon/backup/read_dump.ts';
 import { contentsOf } from '../../daemon/backup/repository.ts';
@@ -22,7 +23,8 @@ import { beginMove } from '../../manager/data_moves/plan/move_steps.ts';
 import { copiesOf, putCopy } from '../../manager/homes/records.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { Fields } from '../../shared/json_fields.ts';
-import type { RepositoryContents } from '../../shared/protocol/backup.ts';
+import { NEW_BACKUP, type RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
+import type { RepositoryContents, RestoreWish } from '../../shared/protocol/backup.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
 import { repositoryLocked } from '../../worker/backup/errors.ts';
@@ -110,12 +112,16 @@ function runOn(raftId: number): Run {
   };
   return {
     ...CONTEXT,
-    tell: vi.fn(),
+    ...requestJournal(manager, { signal: CONTEXT.signal, tell: vi.fn() }),
     clock,
     node,
     restic,
     backups: clusterOf(store.view)?.backups,
   } as unknown as Run;
+}
+
+function restore(run: Run, wish: RestoreWish, moment: Pick<RestoreDetails, 'backup' | 'at'>): Promise<void> {
+  return restoreHomes(run, { ...wish, ...moment, homes: [], latestAt: 0, restored: [], lacks: [] });
 }
 
 function elect(): void {
@@ -133,7 +139,7 @@ async function set(more: object, contents?: RepositoryContents) {
 
 async function backUp() {
   await loops.clock.advance(60_000);
-  return makeBackup(runOn(leaderId));
+  return makeBackup(runOn(leaderId), NEW_BACKUP);
 }
 
 beforeEach(async () => {
@@ -187,17 +193,15 @@ it('a former leader pauses no further writer', async () => {
 });
 
 it('a restore whose leader is replaced changes no home, and can be repeated', async () => {
-  const restore = async () => {
+  const toOtherNode = async () => {
     const wish = { names: ['a'], node: 'n2', as: '' };
-    await restoreHomes(runOn(leaderId), wish, { backup: '', at: undefined }).finally(() =>
-      loops.clock.advance(60_000),
-    );
+    await restore(runOn(leaderId), wish, { backup: '' }).finally(() => loops.clock.advance(60_000));
   };
   await backUp();
   during.order.mockImplementationOnce(elect);
-  await expect(restore()).rejects.toThrow('volume a was not restored');
+  await expect(toOtherNode()).rejects.toThrow('volume a was not restored');
   expect(homeOfA()).toBe('n1');
-  await restore();
+  await toOtherNode();
   expect(homeOfA()).toBe('n2');
 });
 
@@ -228,7 +232,7 @@ it('the status knows the backups of a repository that is set again, until they a
   expect(times()).toEqual([0, 0, 0]);
   await set({}, contentsOf('first', snapshots, 'cluster'));
   expect(times()).toEqual([time, time, time]);
-  await forgetNamed(runOn(leaderId), [snapshotId]);
+  await forgetNamed(runOn(leaderId), { forgets: [snapshotId], phase: 'tidying' });
   expect([times(), snapshots]).toEqual([[0, 0, 0], []]);
 });
 
@@ -246,7 +250,9 @@ it('an append-only target is never asked to delete', async () => {
   await set({ AppendOnly: true });
   const first = await backUp();
   await backUp();
-  await expect(forgetNamed(runOn(leaderId), [first.snapshotId])).rejects.toThrow('--append-only=false');
+  await expect(
+    forgetNamed(runOn(leaderId), { forgets: [first.snapshotId], phase: 'tidying' }),
+  ).rejects.toThrow('--append-only=false');
   expect(kept()).toHaveLength(2);
   expect(during.forget).not.toHaveBeenCalled();
 });
@@ -271,10 +277,10 @@ it('a backup waits for a move, and then saves the volume', async () => {
     putOperation(tx, { ...beginMove(tx, 'move', route), state: 'running', round: 1 }),
   );
   const run = runOn(leaderId);
-  const backup = makeBackup(run);
+  const backup = makeBackup(run, NEW_BACKUP);
   await expect
     .poll(() => run.tell)
-    .toHaveBeenCalledWith({ Progress: expect.stringContaining('waiting for its move') });
+    .toHaveBeenCalledWith({ Progress: expect.stringContaining('waiting, because it is being moved') });
   expect(during.order).not.toHaveBeenCalled();
   await loops.store.update((tx) => removeOperation(tx, 'move'));
   await loops.clock.advance(1_000);
@@ -306,7 +312,7 @@ it('a backup names the last one of earlier data, also while --keep still holds i
   await loops.api.releaseData({ names: ['a'], node: '', dryRun: false }, CONTEXT);
   await loops.clock.advance(60_000);
   const run = runOn(leaderId);
-  await makeBackup(run);
+  await makeBackup(run, NEW_BACKUP);
   expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Kept backup .* of volume a\./) });
 });
 
@@ -316,22 +322,22 @@ it('the restore of a cluster names what its backups leave out', async () => {
   await loops.create('each', { mode: { kind: 'global' }, task });
   await backUp();
   const run = runOn(leaderId);
-  await restoreHomes(run, { names: [], node: '', as: '' }, { backup: '', at: undefined });
+  await restore(run, { names: [], node: '', as: '' }, { backup: '' });
   expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(/^Not restored: g of each\./) });
 });
 
-const LAST = { backup: '', at: undefined };
+const LAST = { backup: '' };
 const ONLY_A = { names: ['a'], node: '', as: '' };
 
 it('a restore of an earlier backup makes that the backup of the home, also for the next restore', async () => {
   await set({ Keep: 5 });
   const [first, second] = [await backUp(), await backUp()];
-  await restoreHomes(runOn(leaderId), { ...ONLY_A, node: 'n2' }, { ...LAST, backup: first.snapshotId });
+  await restore(runOn(leaderId), { ...ONLY_A, node: 'n2' }, { ...LAST, backup: first.snapshotId });
   await loops.clock.advance(60_000);
   expect(status().Data).toContainEqual(expect.objectContaining({ Name: 'a', GoodAt: first.time }));
   await loops.setNode('n2', { state: 'down' });
   const run = runOn(leaderId);
-  await restoreHomes(run, ONLY_A, LAST);
+  await restore(run, ONLY_A, LAST);
   expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringMatching(`^Restored .* ${first.snapshotId}`) });
   expect(run.tell).toHaveBeenCalledWith({
     Note: expect.stringMatching(`^Backup ${second.snapshotId} .* is newer`),
@@ -360,10 +366,10 @@ it('a restore that finds a dump for a lost home names all steps, as the waiting 
   await loops.change('a', { labels: { 'skein.backup.dump': 'dump' } });
   await backUp();
   await loops.setNode('n1', { state: 'down' });
-  await expect(restoreHomes(runOn(leaderId), ONLY_A, LAST)).rejects.toThrow(
+  await expect(restore(runOn(leaderId), ONLY_A, LAST)).rejects.toThrow(
     /is a dump.*--stdout a > a\.dump.*stop its application.*`skein volume release a`/,
   );
-  await expect(restoreHomes(runOn(leaderId), ONLY_A, { backup: '', at: Infinity })).rejects.toThrow(
+  await expect(restore(runOn(leaderId), ONLY_A, { backup: '', at: Infinity })).rejects.toThrow(
     /`skein volume restore --stdout --backup \w+ a`/,
   );
 });

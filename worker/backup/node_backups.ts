@@ -1,5 +1,5 @@
-// This node's share of backups and restores, one piece at a time. The leader sends the target with each, and the node
-// stores none of it.
+// This node's share of backups and restores, one piece of each at a time. The leader sends the target with each, and the
+// node stores none of it.
 import { realpath, stat } from 'node:fs/promises';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
@@ -28,6 +28,7 @@ import { hasReceipt, type RestoreWork, receiptBeside } from './unpack.ts';
 import type { DataPath } from './writers.ts';
 
 const HOLDER = 'a backup';
+const RESTORER = 'a restore';
 
 export interface NodeBackupsDependencies {
   readonly clock: Clock;
@@ -57,7 +58,8 @@ export interface Saved {
 export class NodeBackups {
   private readonly dependencies: NodeBackupsDependencies;
   private readonly folders: ResticFolders;
-  private readonly queue = new WorkQueue();
+  private readonly saves = new WorkQueue();
+  private readonly restores = new WorkQueue();
 
   constructor(dependencies: NodeBackupsDependencies, folders: ResticFolders) {
     this.dependencies = dependencies;
@@ -76,7 +78,7 @@ export class NodeBackups {
             this.saveData(restic, order, { ...work, signal }),
           )
         : this.saveStream(restic, order, work);
-    return this.queue.run(async () => {
+    return this.saves.run(async () => {
       await this.requireData(order, work);
       const saved = await restic.whenUnlocked(work, once);
       // A disk may have gone meanwhile. No backup names the snapshot then.
@@ -91,9 +93,20 @@ export class NodeBackups {
 
   /** @returns the names under which present copies were set aside */
   restore(target: BackupTarget, fetches: readonly Fetch[], work: RestoreWork): Promise<readonly string[]> {
-    return this.queue.run(() =>
-      restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work),
-    );
+    const { sideWork } = this.dependencies.volumes;
+    return this.restores.run(async () => {
+      work.signal.throwIfAborted();
+      try {
+        await sideWork.claim(
+          fetches.map(({ name }) => name),
+          RESTORER,
+          'restored',
+        );
+        return await restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work);
+      } finally {
+        sideWork.release(RESTORER);
+      }
+    });
   }
 
   /** The leader hears of a missing disk only within a minute. */

@@ -1,68 +1,76 @@
 // /skein/backups: backups by restic. A manager forwards these calls to the leader's daemon, which asks the nodes at
 // /skein/backups/node. Passwords come in bodies, and no answer has them.
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER } from '../../../shared/api/backups.ts';
-import { readableMessage, SkeinError } from '../../../shared/errors.ts';
-import type { Fields } from '../../../shared/json_fields.ts';
-import { backupFailed } from '../../../worker/backup/errors.ts';
-import type { RestoreWork } from '../../../worker/backup/unpack.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import { type Fields, fieldOf } from '../../../shared/json_fields.ts';
+import type { BeginRequest } from '../../../shared/protocol/backup.ts';
 import type { Backups } from '../../backup/backups.ts';
 import type { ClusterBackend } from '../backend.ts';
+import { CLIENT_HEADER, clientName } from '../client_name.ts';
 import { type Followed, followNode } from '../remote/follow_node.ts';
-import { body, callContext, Query } from '../request.ts';
+import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
-import { answerWithProgress } from '../streams/progress.ts';
 import { sendStream } from '../streams/streaming.ts';
-import {
-  readBackupIds,
-  readClusterRestore,
-  readFetch,
-  readMoment,
-  readSaveOrder,
-  readSetRequest,
-  readTarget,
-  readWish,
-} from './json.ts';
+import { readBackupIds, readClusterRestore, readMoment, readSetRequest, readWish } from './json.ts';
+import { type Handler, nameFailure, withLines } from './lines.ts';
+import { nodeStepRoutes } from './node_steps.ts';
 
 export interface BackupBackend extends ClusterBackend {
   readonly backups: () => Backups;
 }
 
-type Handler = (fields: Fields, followed: Followed, request: FastifyRequest) => Promise<unknown>;
-
 export function resticRoutes(
   app: FastifyInstance,
   { node, backups }: BackupBackend,
-  { log }: RouteTools,
+  tools: RouteTools,
 ): void {
-  const here = (handler: Handler) => (request: FastifyRequest, reply: FastifyReply) =>
-    answerWithProgress(reply, log, async (tell) => {
-      const { signal } = callContext(reply);
-      const result = await handler(body(request, 'Backup'), { signal, tell }, request).catch(nameFailure);
-      tell({ Result: result ?? {} });
+  const { log } = tools;
+  const here = (handler: Handler) => withLines(log, handler);
+
+  const askLeader = async (handler: Handler, sent: unknown, followed: Followed, request: FastifyRequest) => {
+    const { leader, leaderNodeId } = await node.managerState();
+    if (leader) {
+      return handler(body(request, 'Backup'), followed, request);
+    }
+    if (leaderNodeId === '' || new Query(request).boolean('forwarded')) {
+      throw new SkeinError(
+        'unavailable',
+        'no-leader',
+        'the managers have no leader at the moment: try again',
+      );
+    }
+    const path = `${request.routeOptions.url}?forwarded=1`;
+    return followNode(node.openChannel(leaderNodeId), path, sent, followed, {
+      [CLIENT_HEADER]: clientName(request.raw),
     });
+  };
 
   const atLeader = (handler: Handler) =>
+    here((_fields, followed, request) => askLeader(handler, request.body, followed, request));
+
+  // The leader only begins the operation. This daemon follows it, so that the answer outlives an election.
+  const operation = (wishOf: (fields: Fields) => BeginRequest['wish']) =>
     here(async (fields, followed, request) => {
-      const { leader, leaderNodeId } = await node.managerState();
-      if (leader) {
-        return handler(fields, followed, request);
-      }
-      if (leaderNodeId === '' || new Query(request).boolean('forwarded')) {
-        throw new SkeinError(
-          'unavailable',
-          'no-leader',
-          'the managers have no leader at the moment: try again',
-        );
-      }
-      return followNode(
-        node.openChannel(leaderNodeId),
-        `${request.routeOptions.url}?forwarded=1`,
-        request.body,
-        followed,
-      );
+      const author = clientName(request.raw);
+      const begin = () => backups().begin({ wish: wishOf(fields), author }, followed);
+      const result = await askLeader(begin, { ...Object(request.body), Detach: true }, followed, request);
+      const id = fieldOf(result, 'Operation');
+      return typeof id === 'string' && !fields.boolean('Detach') ? backups().follow(id, followed) : result;
     });
 
+  app.get('/skein/backups/made/:id', async (request, reply) => {
+    const id = parameter(request, 'id');
+    const made = await backups().madeBy(id, callContext(reply).signal);
+    if (made === undefined) {
+      throw new SkeinError(
+        'not-found',
+        'no-backup-made',
+        `operation ${id} has made no backup: see \`skein operation ls\``,
+      );
+    }
+    return made;
+  });
   app.get('/skein/backups', (_request, reply) => backups().status(callContext(reply).signal));
   app.post(
     '/skein/backups/set',
@@ -73,7 +81,7 @@ export function resticRoutes(
   );
   app.post(
     '/skein/backups/forget',
-    atLeader((fields, followed) => backups().forget(readBackupIds(fields), followed)),
+    operation((fields) => ({ kind: 'forget', ids: readBackupIds(fields) })),
   );
   app.post(
     '/skein/backups/off',
@@ -85,7 +93,7 @@ export function resticRoutes(
   );
   app.post(
     '/skein/backups/now',
-    atLeader((_fields, followed) => backups().make(followed)),
+    operation(() => ({ kind: 'backup', isScheduled: false })),
   );
   app.post(
     '/skein/backups/list',
@@ -93,7 +101,7 @@ export function resticRoutes(
   );
   app.post(
     '/skein/backups/restore',
-    atLeader((fields, followed) => backups().restoreData(readWish(fields), readMoment(fields), followed)),
+    operation((fields) => ({ kind: 'restore', ...readWish(fields), ...readMoment(fields) })),
   );
   app.post('/skein/backups/dump', async (request, reply) => {
     const fields = body(request, 'Backup');
@@ -109,35 +117,5 @@ export function resticRoutes(
     '/skein/backups/restore-cluster',
     here((fields, followed) => backups().restoreCluster(readClusterRestore(fields), followed)),
   );
-  app.post(
-    '/skein/backups/node/save',
-    here((fields, followed) => backups().here.save(readSaveOrder(fields), workOf(followed))),
-  );
-  app.post(
-    '/skein/backups/node/unnamed',
-    here(async () => ({ Volumes: await backups().here.unnamed() })),
-  );
-  app.post(
-    '/skein/backups/node/unlock',
-    here((fields, { signal }) => backups().here.open(readTarget(fields)).unlock(signal)),
-  );
-  app.post(
-    '/skein/backups/node/restore',
-    here(async (fields, followed) => ({
-      Aside: await backups().here.restore(
-        readTarget(fields),
-        fields.objects('Fetches').map(readFetch),
-        workOf(followed),
-      ),
-    })),
-  );
-}
-
-function workOf({ signal, tell }: Followed): RestoreWork {
-  return { signal, onProgress: (Progress) => tell({ Progress }), onNote: (Note) => tell({ Note }) };
-}
-
-/** A missing folder or a full disk is no defect of skein, so the person gets the system's words. */
-function nameFailure(error: unknown): never {
-  throw error instanceof Error && 'syscall' in error ? backupFailed(readableMessage(error)) : error;
+  nodeStepRoutes(app, backups, tools);
 }

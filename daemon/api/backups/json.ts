@@ -6,14 +6,11 @@ import {
   MIN_PASSPHRASE_CHARACTERS,
   type Periods,
 } from '../../../shared/model/volumes/backup.ts';
-import type { ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
-import type { JobData, RestoreWish } from '../../../shared/protocol/backup.ts';
+import type { RestoreWish } from '../../../shared/protocol/backup.ts';
 import { timesProblem } from '../../../shared/schedule/times.ts';
 import { backupInvalid } from '../../../worker/backup/errors.ts';
-import type { SaveOrder } from '../../../worker/backup/node_backups.ts';
-import type { Fetch } from '../../../worker/backup/restore_data.ts';
 import type { SetRequest } from '../../backup/backups.ts';
 import type { Moment } from '../../backup/choose.ts';
 import type { ClusterRestore } from '../../backup/restore_cluster.ts';
@@ -25,7 +22,7 @@ const MAX_PAUSE_MS = 86_400_000;
 /** Their homes change in one transaction. */
 const MAX_NAMES = 100;
 
-export function readTarget(fields: Fields): BackupTarget {
+function readTarget(fields: Fields): BackupTarget {
   const target = fields.section('Target');
   return {
     repository: target.string('Repository'),
@@ -140,54 +137,5 @@ export function readClusterRestore(fields: Fields): ClusterRestore {
       advertiseAddr: fields.string('AdvertiseAddr'),
       dataPathAddr: fields.string('DataPathAddr'),
     },
-  };
-}
-
-export function readSaveOrder(fields: Fields): SaveOrder {
-  const dump = fields.object('Dump');
-  const names = fields.strings('Names');
-  if (names.length === 0) {
-    throw backupInvalid('name what to save');
-  }
-  return {
-    kind: fields.word('Kind', ['files', 'dump', 'image']),
-    names,
-    data: fields.objects('Data').map(readJobData),
-    keyIds: fields.strings('KeyIDs'),
-    nodeId: fields.string('NodeID'),
-    ...(dump && { dump: { taskId: dump.string('TaskID'), command: dump.string('Command') } }),
-    target: readTarget(fields),
-    series: fields.string('Series'),
-    parent: fields.string('Parent'),
-    maxPauseMs: fields.unsigned('MaxPauseMs'),
-  };
-}
-
-function readJobData(fields: Fields): JobData {
-  const expected = fields.object('Expected');
-  return {
-    name: fields.string('Name'),
-    ...(expected && { expected: readExpected(expected) }),
-    without: fields.strings('Without'),
-  };
-}
-
-function readExpected(fields: Fields): ExpectedData {
-  const mark = fields.section('Mark');
-  return {
-    name: fields.string('Name'),
-    mark: { id: mark.string('ID'), generation: mark.unsigned('Generation'), origin: mark.string('Origin') },
-    accepts: fields.word('Accepts', ['marked', 'unmarked']),
-  };
-}
-
-export function readFetch(fields: Fields): Fetch {
-  return {
-    name: fields.string('Name'),
-    labels: fields.stringMap('Labels'),
-    options: fields.stringMap('Options'),
-    snapshotId: fields.string('SnapshotID'),
-    path: fields.string('Path'),
-    isNew: fields.boolean('IsNew'),
   };
 }

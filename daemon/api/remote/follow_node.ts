@@ -19,10 +19,11 @@ export async function followNode(
   path: string,
   body: unknown,
   { signal, tell }: Followed,
+  moreHeaders: Readonly<Record<string, string>> = {},
 ): Promise<unknown> {
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      const headers = { 'content-type': 'application/json' };
+      const headers = { ...moreHeaders, 'content-type': 'application/json' };
       channel.on('error', reject);
       request({ method: 'POST', path, headers, signal, createConnection: () => channel }, resolve)
         .on('error', reject)

@@ -116,7 +116,7 @@ export function dataBackup(view: ReadView, home: CopyRecord): DataBackup {
 }
 
 /** A name with a placeholder may be this one again after a scale. */
-function isUnused(view: ReadView, { spec, copy }: CopyRecord): boolean {
+export function isUnused(view: ReadView, { spec, copy }: CopyRecord): boolean {
   const mounts = copy.writers
     .flatMap(({ service }) => view.byName('service', service))
     .flatMap((service) => service.spec.task.container.mounts);

@@ -16,6 +16,7 @@ import type { Attachments as _skein_v1_Attachments, Attachments__Output as _skei
 import type { AttachmentsRefused as _skein_v1_AttachmentsRefused, AttachmentsRefused__Output as _skein_v1_AttachmentsRefused__Output } from './skein/v1/AttachmentsRefused.ts';
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
+import type { BackupDetails as _skein_v1_BackupDetails, BackupDetails__Output as _skein_v1_BackupDetails__Output } from './skein/v1/BackupDetails.ts';
 import type { BackupOutcome as _skein_v1_BackupOutcome, BackupOutcome__Output as _skein_v1_BackupOutcome__Output } from './skein/v1/BackupOutcome.ts';
 import type { BackupPeriods as _skein_v1_BackupPeriods, BackupPeriods__Output as _skein_v1_BackupPeriods__Output } from './skein/v1/BackupPeriods.ts';
 import type { BackupTarget as _skein_v1_BackupTarget, BackupTarget__Output as _skein_v1_BackupTarget__Output } from './skein/v1/BackupTarget.ts';
@@ -64,6 +65,7 @@ import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skei
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
 import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
 import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
+import type { HomeBeforeRestore as _skein_v1_HomeBeforeRestore, HomeBeforeRestore__Output as _skein_v1_HomeBeforeRestore__Output } from './skein/v1/HomeBeforeRestore.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
 import type { ImageVolume as _skein_v1_ImageVolume, ImageVolume__Output as _skein_v1_ImageVolume__Output } from './skein/v1/ImageVolume.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
@@ -75,6 +77,7 @@ import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
+import type { MadeBackup as _skein_v1_MadeBackup, MadeBackup__Output as _skein_v1_MadeBackup__Output } from './skein/v1/MadeBackup.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { MarkOrder as _skein_v1_MarkOrder, MarkOrder__Output as _skein_v1_MarkOrder__Output } from './skein/v1/MarkOrder.ts';
@@ -123,6 +126,7 @@ import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output
 import type { ResourceRequirements as _skein_v1_ResourceRequirements, ResourceRequirements__Output as _skein_v1_ResourceRequirements__Output } from './skein/v1/ResourceRequirements.ts';
 import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skein_v1_ResourceSet__Output } from './skein/v1/ResourceSet.ts';
 import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as _skein_v1_RestartPolicy__Output } from './skein/v1/RestartPolicy.ts';
+import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from './skein/v1/RestoreDetails.ts';
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
 import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _skein_v1_RootRotation__Output } from './skein/v1/RootRotation.ts';
@@ -130,6 +134,7 @@ import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v
 import type { RouteName as _skein_v1_RouteName, RouteName__Output as _skein_v1_RouteName__Output } from './skein/v1/RouteName.ts';
 import type { RouteReplica as _skein_v1_RouteReplica, RouteReplica__Output as _skein_v1_RouteReplica__Output } from './skein/v1/RouteReplica.ts';
 import type { RoutedService as _skein_v1_RoutedService, RoutedService__Output as _skein_v1_RoutedService__Output } from './skein/v1/RoutedService.ts';
+import type { SavedJob as _skein_v1_SavedJob, SavedJob__Output as _skein_v1_SavedJob__Output } from './skein/v1/SavedJob.ts';
 import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from './skein/v1/SavedName.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
 import type { SeccompOptions as _skein_v1_SeccompOptions, SeccompOptions__Output as _skein_v1_SeccompOptions__Output } from './skein/v1/SeccompOptions.ts';
@@ -196,8 +201,10 @@ export interface ProtoGrpcType {
       AttachmentsRefused: MessageTypeDefinition<_skein_v1_AttachmentsRefused, _skein_v1_AttachmentsRefused__Output>
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
+      BackupDetails: MessageTypeDefinition<_skein_v1_BackupDetails, _skein_v1_BackupDetails__Output>
       BackupOutcome: MessageTypeDefinition<_skein_v1_BackupOutcome, _skein_v1_BackupOutcome__Output>
       BackupPeriods: MessageTypeDefinition<_skein_v1_BackupPeriods, _skein_v1_BackupPeriods__Output>
+      BackupPhase: EnumTypeDefinition
       BackupTarget: MessageTypeDefinition<_skein_v1_BackupTarget, _skein_v1_BackupTarget__Output>
       BindOptions: MessageTypeDefinition<_skein_v1_BindOptions, _skein_v1_BindOptions__Output>
       BroughtCertificate: MessageTypeDefinition<_skein_v1_BroughtCertificate, _skein_v1_BroughtCertificate__Output>
@@ -249,6 +256,7 @@ export interface ProtoGrpcType {
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
       HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>
       Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
+      HomeBeforeRestore: MessageTypeDefinition<_skein_v1_HomeBeforeRestore, _skein_v1_HomeBeforeRestore__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
       ImageVolume: MessageTypeDefinition<_skein_v1_ImageVolume, _skein_v1_ImageVolume__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
@@ -260,6 +268,7 @@ export interface ProtoGrpcType {
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
+      MadeBackup: MessageTypeDefinition<_skein_v1_MadeBackup, _skein_v1_MadeBackup__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>
       ManagerStatus: MessageTypeDefinition<_skein_v1_ManagerStatus, _skein_v1_ManagerStatus__Output>
       MarkAction: EnumTypeDefinition
@@ -322,6 +331,7 @@ export interface ProtoGrpcType {
       ResourceSet: MessageTypeDefinition<_skein_v1_ResourceSet, _skein_v1_ResourceSet__Output>
       RestartCondition: EnumTypeDefinition
       RestartPolicy: MessageTypeDefinition<_skein_v1_RestartPolicy, _skein_v1_RestartPolicy__Output>
+      RestoreDetails: MessageTypeDefinition<_skein_v1_RestoreDetails, _skein_v1_RestoreDetails__Output>
       RevokedNode: MessageTypeDefinition<_skein_v1_RevokedNode, _skein_v1_RevokedNode__Output>
       RootCa: MessageTypeDefinition<_skein_v1_RootCa, _skein_v1_RootCa__Output>
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
@@ -332,6 +342,7 @@ export interface ProtoGrpcType {
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
       SavedForm: EnumTypeDefinition
+      SavedJob: MessageTypeDefinition<_skein_v1_SavedJob, _skein_v1_SavedJob__Output>
       SavedName: MessageTypeDefinition<_skein_v1_SavedName, _skein_v1_SavedName__Output>
       ScheduleStatus: MessageTypeDefinition<_skein_v1_ScheduleStatus, _skein_v1_ScheduleStatus__Output>
       SeccompMode: EnumTypeDefinition

@@ -17,8 +17,10 @@ export const backupMethods: MethodTable<BackupService> = {
   getStatus: calls.readWithoutRequest('GetStatus', backupJson()),
   change: calls.unary('Change', backupJson(), emptyResponse),
   plan: calls.readWithoutRequest('Plan', backupJson()),
-  record: calls.unary('Record', backupJson(), emptyResponse),
   describeData: calls.unary('DescribeData', backupJson(), backupJson()),
   prepareRestore: calls.unary('PrepareRestore', backupJson(), backupJson()),
-  commitRestore: calls.unary('CommitRestore', backupJson(), emptyResponse),
+  begin: calls.unary('Begin', backupJson(), backupJson()),
+  getWork: calls.unary('GetWork', backupJson(), backupJson()),
+  advance: calls.unary('Advance', backupJson(), emptyResponse),
+  show: calls.unary('Show', backupJson(), emptyResponse),
 };

@@ -4,6 +4,12 @@ import { enumCodec, integer, malformed, nonEmpty, required } from '../fields.ts'
 import type { Operation__Output } from '../generated/skein/v1/Operation.ts';
 import type { OperationState__Output } from '../generated/skein/v1/OperationState.ts';
 import type { Encoded } from '../schema.ts';
+import {
+  decodeBackupDetails,
+  decodeRestoreDetails,
+  encodeBackupDetails,
+  encodeRestoreDetails,
+} from './backup_work.ts';
 import { decodeMoveWork, encodeMoveWork } from './data_move.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
 
@@ -32,6 +38,8 @@ export function encodeOperation(operation: Operation): Encoded<Operation__Output
     failures: operation.failures,
     untidy: operation.untidy,
     move: operation.kind === 'move' ? encodeMoveWork(operation.move) : undefined,
+    backup: operation.kind === 'backup' ? encodeBackupDetails(operation.backup) : undefined,
+    restore: operation.kind === 'restore' ? encodeRestoreDetails(operation.restore) : undefined,
   };
 }
 
@@ -58,6 +66,10 @@ function decodeDetails(wire: Operation__Output): OperationDetails {
   switch (wire.variant) {
     case 'move':
       return { kind: 'move', move: decodeMoveWork(required(wire.move, 'Operation.move')) };
+    case 'backup':
+      return { kind: 'backup', backup: decodeBackupDetails(required(wire.backup, 'Operation.backup')) };
+    case 'restore':
+      return { kind: 'restore', restore: decodeRestoreDetails(required(wire.restore, 'Operation.restore')) };
     default:
       throw malformed('Operation.variant', 'is missing');
   }

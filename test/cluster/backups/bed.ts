@@ -1,7 +1,9 @@
 // What tests of backups need beside a lab: keys, servers of rclone at the lab's client, and a restic that can be held up.
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import type { OperationJson } from '../../../shared/api/operations.ts';
 import { Background } from '../support/background.ts';
+import type { Cluster } from '../support/cluster.ts';
 import { eventually } from '../support/eventually.ts';
 import { clientAddress, type Host, lab, labName } from '../support/lab.ts';
 
@@ -46,6 +48,12 @@ export async function attempt(host: Host, line: string): Promise<string> {
     mayFail: true,
   });
   return `${code} ${stdout}${stderr}`;
+}
+
+/** The newest one of the cluster. */
+export async function lastOperation(cluster: Cluster, host: Host): Promise<OperationJson> {
+  const [last] = (await cluster.on(host).call('GET', '/skein/operations')) as readonly OperationJson[];
+  return last ?? expect.fail('there is no operation');
 }
 
 /** A script with the keys in its environment, and the folder of the REST server as its repository. */

@@ -8,7 +8,7 @@ import { electionService } from '../../../manager/leader/elections.ts';
 import { raftProxy } from '../../../manager/raft_proxy.ts';
 import { waitingForLeader } from '../../../manager/leader/leader_wait.ts';
 import { LeaderLoops } from '../../../manager/leader/leader_loops.ts';
-import { type ManagerParts, managerParts } from '../../../manager/parts.ts';
+import { type ManagerParts, managerParts, type PartsDependencies } from '../../../manager/parts.ts';
 import type { StateMachine } from '../../../manager/raft/api.ts';
 import type { RaftCore } from '../../../manager/raft/core/raft.ts';
 import { ConsensusNode } from '../../../manager/raft/node.ts';
@@ -100,6 +100,8 @@ export class ManagerProcess {
   leads = false;
   /** Starts the control loops of a restored state. */
   endRestore = (): void => undefined;
+  /** Stands for the daemon of this host. */
+  backupWork: PartsDependencies['backupWork'] = async () => 'this host runs no restic';
   private readonly dependencies: ManagerDependencies;
   private transport: Transport | undefined;
   private joinAttempt = '';
@@ -116,6 +118,7 @@ export class ManagerProcess {
       // Half of the managers plan every service as a large one.
       wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
       moveSteps: dependencies.moveSteps,
+      backupWork: (attempt, signal) => this.backupWork(attempt, signal),
       compactLogTasks: COMPACT_LOG_TASKS,
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',

@@ -17,7 +17,7 @@ export interface Application {
   readonly names: readonly string[];
 }
 
-const APPLICATIONS: readonly Application[] = [
+export const APPLICATIONS: readonly Application[] = [
   { name: 'db', image: 'postgres:16', source: 'rows', target: '/var/lib/postgresql/data', names: ['rows'] },
   {
     name: 'files',

@@ -38,15 +38,17 @@ export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
     size: SIZES[seed % SIZES.length] ?? { managers: 1, workers: 2 },
     observer: {
       onContainer: (task) => ledger.started(task),
-      onManager: (host, manager) =>
-        void manager.parts.store.watch((event) => {
+      onManager: (host, manager) => {
+        day.backups.serve(manager);
+        manager.parts.store.watch((event) => {
           if (event.kind === 'commit') {
             ledger.follow(event.commit);
             for (const line of onLine && manager.leads ? recordLines(event.commit) : []) {
               onLine?.(`${world.now.toFixed(2).padStart(10)} ${host.name.padEnd(10)} record: ${line}`);
             }
           }
-        }),
+        });
+      },
     },
     ...(onLine && { onLine }),
   });

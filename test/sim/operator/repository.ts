@@ -1,5 +1,5 @@
 // Simulates restic and its repository. A snapshot has tags, and the rows of each name.
-import { readBackups } from '../../../worker/backup/catalog.ts';
+import { type Backup, readBackups } from '../../../worker/backup/catalog.ts';
 import type { Restic, Snapshot } from '../../../worker/backup/restic.ts';
 
 type Rows = ReadonlyMap<string, readonly number[]>;
@@ -35,9 +35,13 @@ export class Repository {
     return this.snapshots.get(snapshotId)?.rows.get(name);
   }
 
+  backups(): readonly Backup[] {
+    return readBackups([...this.snapshots.values()]);
+  }
+
   /** All rows that some backup can bring back. */
   rows(): readonly number[] {
-    return readBackups([...this.snapshots.values()])
+    return this.backups()
       .flatMap(({ parts }) => parts)
       .flatMap(({ snapshotId, paths }) =>
         [...paths.keys()].flatMap((name) => this.read(snapshotId, name) ?? []),

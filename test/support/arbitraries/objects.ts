@@ -39,6 +39,7 @@ import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
+import { backupDetails, restoreDetails } from './backup_work.ts';
 import {
   attachmentConfig,
   containerSpec,
@@ -584,6 +585,8 @@ const storedOperation = {
 };
 const operation = fc.oneof(
   record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: moveWork }),
+  record<Operation>({ ...storedOperation, kind: fc.constant('backup'), backup: backupDetails }),
+  record<Operation>({ ...storedOperation, kind: fc.constant('restore'), restore: restoreDetails }),
 );
 
 /** The arbitrary of each table's objects. */

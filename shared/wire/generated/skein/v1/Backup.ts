@@ -8,6 +8,24 @@ import type { BackupRequest as _skein_v1_BackupRequest, BackupRequest__Output as
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 
 export interface BackupClient extends grpc.Client {
+  Advance(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Advance(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Advance(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Advance(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  advance(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  advance(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  advance(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  advance(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
+  Begin(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  Begin(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  Begin(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  Begin(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  begin(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  begin(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  begin(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  begin(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  
   Change(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   Change(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   Change(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -16,15 +34,6 @@ export interface BackupClient extends grpc.Client {
   change(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   change(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   change(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  
-  CommitRestore(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CommitRestore(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CommitRestore(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  CommitRestore(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  commitRestore(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  commitRestore(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  commitRestore(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  commitRestore(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
   Create(argument: _skein_v1_BackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_BackupPart__Output>;
   Create(argument: _skein_v1_BackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_BackupPart__Output>;
@@ -58,6 +67,15 @@ export interface BackupClient extends grpc.Client {
   getStatus(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   
+  GetWork(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  GetWork(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  GetWork(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  GetWork(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  getWork(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  getWork(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  getWork(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  getWork(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
+  
   Plan(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   Plan(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   Plan(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
@@ -76,21 +94,23 @@ export interface BackupClient extends grpc.Client {
   prepareRestore(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   prepareRestore(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_BackupJson__Output>): grpc.ClientUnaryCall;
   
-  Record(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  Record(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  Record(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  Record(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  record(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  record(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  record(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
-  record(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Show(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Show(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Show(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Show(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  show(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  show(argument: _skein_v1_BackupJson, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  show(argument: _skein_v1_BackupJson, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  show(argument: _skein_v1_BackupJson, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
 }
 
 export interface BackupHandlers extends grpc.UntypedServiceImplementation {
-  Change: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
+  Advance: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
   
-  CommitRestore: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
+  Begin: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_BackupJson>;
+  
+  Change: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
   
   Create: grpc.handleServerStreamingCall<_skein_v1_BackupRequest__Output, _skein_v1_BackupPart>;
   
@@ -100,22 +120,26 @@ export interface BackupHandlers extends grpc.UntypedServiceImplementation {
   
   GetStatus: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_BackupJson>;
   
+  GetWork: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_BackupJson>;
+  
   Plan: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_BackupJson>;
   
   PrepareRestore: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_BackupJson>;
   
-  Record: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
+  Show: grpc.handleUnaryCall<_skein_v1_BackupJson__Output, _skein_v1_Empty>;
   
 }
 
 export interface BackupDefinition extends grpc.ServiceDefinition {
+  Advance: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
+  Begin: MethodDefinition<_skein_v1_BackupJson, _skein_v1_BackupJson, _skein_v1_BackupJson__Output, _skein_v1_BackupJson__Output>
   Change: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
-  CommitRestore: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
   Create: MethodDefinition<_skein_v1_BackupRequest, _skein_v1_BackupPart, _skein_v1_BackupRequest__Output, _skein_v1_BackupPart__Output>
   DescribeData: MethodDefinition<_skein_v1_BackupJson, _skein_v1_BackupJson, _skein_v1_BackupJson__Output, _skein_v1_BackupJson__Output>
   GetSettings: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>
   GetStatus: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>
+  GetWork: MethodDefinition<_skein_v1_BackupJson, _skein_v1_BackupJson, _skein_v1_BackupJson__Output, _skein_v1_BackupJson__Output>
   Plan: MethodDefinition<_skein_v1_Empty, _skein_v1_BackupJson, _skein_v1_Empty__Output, _skein_v1_BackupJson__Output>
   PrepareRestore: MethodDefinition<_skein_v1_BackupJson, _skein_v1_BackupJson, _skein_v1_BackupJson__Output, _skein_v1_BackupJson__Output>
-  Record: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
+  Show: MethodDefinition<_skein_v1_BackupJson, _skein_v1_Empty, _skein_v1_BackupJson__Output, _skein_v1_Empty__Output>
 }

@@ -3,6 +3,8 @@
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
 import type { OperationState as _skein_v1_OperationState, OperationState__Output as _skein_v1_OperationState__Output } from '../../skein/v1/OperationState.ts';
 import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from '../../skein/v1/MoveWork.ts';
+import type { BackupDetails as _skein_v1_BackupDetails, BackupDetails__Output as _skein_v1_BackupDetails__Output } from '../../skein/v1/BackupDetails.ts';
+import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from '../../skein/v1/RestoreDetails.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Operation {
@@ -20,7 +22,9 @@ export interface Operation {
   'failures'?: (number);
   'untidy'?: (string)[];
   'move'?: (_skein_v1_MoveWork | null);
-  'variant'?: "move";
+  'backup'?: (_skein_v1_BackupDetails | null);
+  'restore'?: (_skein_v1_RestoreDetails | null);
+  'variant'?: "move"|"backup"|"restore";
 }
 
 export interface Operation__Output {
@@ -38,5 +42,7 @@ export interface Operation__Output {
   'failures': (number);
   'untidy': (string)[];
   'move'?: (_skein_v1_MoveWork__Output | null);
-  'variant'?: "move";
+  'backup'?: (_skein_v1_BackupDetails__Output | null);
+  'restore'?: (_skein_v1_RestoreDetails__Output | null);
+  'variant'?: "move"|"backup"|"restore";
 }

@@ -3,6 +3,8 @@
 export const OperationKind = {
   OPERATION_KIND_UNSPECIFIED: 'OPERATION_KIND_UNSPECIFIED',
   OPERATION_KIND_MOVE: 'OPERATION_KIND_MOVE',
+  OPERATION_KIND_BACKUP: 'OPERATION_KIND_BACKUP',
+  OPERATION_KIND_RESTORE: 'OPERATION_KIND_RESTORE',
 } as const;
 
 export type OperationKind =
@@ -10,5 +12,9 @@ export type OperationKind =
   | 0
   | 'OPERATION_KIND_MOVE'
   | 1
+  | 'OPERATION_KIND_BACKUP'
+  | 3
+  | 'OPERATION_KIND_RESTORE'
+  | 4
 
 export type OperationKind__Output = typeof OperationKind[keyof typeof OperationKind]

@@ -1,0 +1,12 @@
+// Original file: proto/backup_steps.proto
+
+
+export interface WorkOrder {
+  'id'?: (string);
+  'round'?: (number);
+}
+
+export interface WorkOrder__Output {
+  'id': (string);
+  'round': (number);
+}
