@@ -272,6 +272,19 @@ const BACKUP: Group = {
   },
 };
 
+const OPERATION: Group = {
+  summary: 'Follow and cancel long work, such as a deploy',
+  entries: {
+    cancel: leaf('End an operation that waits or runs', () => import('./operation/cancel.ts')),
+    follow: leaf('Show the progress of an operation until it ends', () => import('./operation/follow.ts')),
+    inspect: leaf(
+      'Display detailed information on one or more operations',
+      () => import('./operation/inspect.ts'),
+    ),
+    ls: leaf('List deploys, backups, restores and moves', () => import('./operation/ls.ts'), 'list'),
+  },
+};
+
 const DOMAIN: Group = {
   summary: 'Manage domains',
   entries: {
@@ -325,6 +338,7 @@ export const ROOT: Group = {
     image: IMAGE,
     network: NETWORK,
     node: NODE,
+    operation: OPERATION,
     secret: SECRET,
     service: SERVICE,
     stack: STACK,

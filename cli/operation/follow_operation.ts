@@ -6,6 +6,7 @@ import type { Context, Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { printable } from '../format/cells.ts';
 import { Board } from './board.ts';
+import { isOpen } from './result.ts';
 
 /** An election or a restart of the daemon is over by then. */
 const OUTAGE_MS = 60_000;
@@ -31,15 +32,14 @@ export async function followOperation(
   let last: OperationJson | undefined;
   let shownAt = context.now();
   for (;;) {
-    const operation = await nextLook(context, id, last?.Revision ?? '');
-    const isOpen = operation.State === 'waiting' || operation.State === 'running';
+    const operation = await nextLook(context, last?.ID ?? id, last?.Revision ?? '');
     if (operation.WaitsFor !== '' && operation.WaitsFor !== last?.WaitsFor) {
       board.tell(
         progress,
         `Waiting for operation ${shortId(operation.WaitsFor)}: see \`skein operation ls\``,
       );
     }
-    if (isOpen && operation.Error !== '' && operation.Error !== last?.Error) {
+    if (isOpen(operation) && operation.Error !== '' && operation.Error !== last?.Error) {
       board.tell(progress, `Trying again: ${printable(operation.Error)}`);
     }
     // A new leader knows no parts at first.
@@ -53,7 +53,7 @@ export async function followOperation(
     for (const note of operation.Notes.slice(last?.Notes.length ?? 0)) {
       board.tell(notes, printable(note));
     }
-    if (!isOpen || until?.(operation)) {
+    if (!isOpen(operation) || until?.(operation)) {
       return operation;
     }
     last = operation;

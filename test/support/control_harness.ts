@@ -19,6 +19,7 @@ export interface Harness {
   readonly clock: VirtualClock;
   readonly context: CallContext;
   readonly volumes: VolumePlaces;
+  readonly progress: OperationProgress;
   /** What raft says of its members; tests change it. */
   readonly raft: { members: RaftMember[]; active: number[]; barrier: () => Promise<void> };
 }
@@ -31,8 +32,9 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
   let tokens = 0;
   const volumes = new VolumePlaces();
   const advisor = new Advisor({ clock, random: seededRandom(2), volumes });
+  const progress = new OperationProgress();
   const api = new ControlApi({
-    progress: new OperationProgress(),
+    progress,
     store,
     volumes,
     clock,
@@ -54,7 +56,7 @@ export async function harness(fill: (tx: WriteTransaction) => void = () => undef
     fill(tx);
   });
   const context: CallContext = { peer: { kind: 'local' }, signal: new AbortController().signal };
-  return { api, store, volumes, clock, context, raft };
+  return { api, store, volumes, progress, clock, context, raft };
 }
 
 /** `[raft id, node id]` pairs as voters. */
