@@ -1,11 +1,16 @@
 // Finds the operations that move data. The rules for homes read them here. Pure.
 import { hasEnded, type Operation } from '../../shared/model/operation.ts';
-import type { ReadView } from '../store/api.ts';
+import type { ReadView, StoreChange } from '../store/api.ts';
 import type { Move } from './move_rows.ts';
-import { unsettledOperations } from './records.ts';
+import { changedOperation, unsettledOperations } from './records.ts';
 
 export function isMove(operation: Operation): operation is Move {
   return operation.kind === 'move';
+}
+
+export function changedMove(change: StoreChange): Move | undefined {
+  const operation = changedOperation(change);
+  return operation !== undefined && isMove(operation) ? operation : undefined;
 }
 
 /** Also those that have ended, while a node has yet to learn that. */

@@ -36,7 +36,14 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/protocol': ['shared/api/backups.ts', 'shared/api/domain_list.ts', 'shared/model', ...GROUND],
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
-  'shared/wire': ['shared/api/port_address.ts', 'shared/model', 'shared/protocol', 'shared/rpc', ...GROUND],
+  'shared/wire': [
+    'shared/api/port_address.ts',
+    'shared/json_fields.ts',
+    'shared/model',
+    'shared/protocol',
+    'shared/rpc',
+    ...GROUND,
+  ],
   'shared/async': [...GROUND],
   'shared/autoscale': [...GROUND, 'shared/formats', 'shared/model'],
   'shared/container': [

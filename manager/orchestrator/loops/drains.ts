@@ -4,8 +4,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Task } from '../../../shared/model/task.ts';
-import { activeMoves, isMove } from '../../operations/move_records.ts';
-import { changedOperation } from '../../operations/records.ts';
+import { activeMoves, changedMove } from '../../operations/move_records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import { isStopped } from '../plan/instance.ts';
@@ -46,8 +45,8 @@ export class Drains implements DueWork {
     if (change.table === 'task') {
       return this.ifDraining(change.object.nodeId);
     }
-    const operation = changedOperation(change);
-    if (operation !== undefined && isMove(operation)) {
+    const operation = changedMove(change);
+    if (operation !== undefined) {
       return this.ifDraining(operation.move.from.nodeId);
     }
     return change.table === 'node' ? this.ifDraining(change.object.id) : [];
