@@ -17,6 +17,7 @@ it.each([
   [old, { volumes: ['new:/db'] }, 'retry'],
   [old, { volumes: ['old:/other'] }, 'retry'],
   [{ tmpfs: '/db' }, { tmpfs: '/db', environment: ['V=2'] }, 'retry'],
+  [{ network_mode: 'host' }, { network_mode: 'host', environment: ['V=2'] }, 'retry'],
   [old, { ...old, environment: ['V=2'] }, 'keep'],
   [{}, { deploy: { labels: { new: 'label' } } }, 'keep'],
 ])('when the database %j becomes %j, the jobs behind it %s', async (before, after, action) => {

@@ -5,6 +5,7 @@ import type { Mount, Service, ServiceSpec, Task } from '../../client/types.ts';
 import { withDependencies } from '../daily/order.ts';
 import { dataMounts, groupBy, isJob, isScheduled, ofFirstSlot } from '../model.ts';
 import { onlyStarts, replacesTasks, type Step } from './step.ts';
+import { isHome } from './updates.ts';
 
 /** The beginning of data that this deploy starts. It is later than every run. */
 const WITH_THIS_DEPLOY = Number.POSITIVE_INFINITY;
@@ -125,8 +126,9 @@ function writtenNames(spec: ServiceSpec): readonly string[] {
   return isParallel ? [] : writtenMounts(spec).map(({ Source }) => ofFirstSlot(Source));
 }
 
+/** Without the empty volume that only keeps a service on its node. */
 function writtenMounts(spec: ServiceSpec) {
-  return dataMounts(spec).filter(({ ReadOnly }) => !ReadOnly);
+  return dataMounts(spec).filter((mount) => !mount.ReadOnly && !isHome(mount));
 }
 
 /** In epoch ms. Undefined for a service that is no job, unless its program has run to its end. */
