@@ -421,6 +421,25 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect(await folder.skein('stack deploy')).toContain('nothing to change');
   });
 
+  test('fails a start that waits for a failed migration, which the doctor only notes after a rollback', async ({
+    folder,
+  }) => {
+    const write = (command: string) => {
+      const web = { ...BOX, depends_on: { migrate: { condition: 'service_completed_successfully' } } };
+      folder.write(compose({ migrate: { image: 'web:1', command }, web }, { name: 'late' }));
+    };
+    write('true');
+    await folder.skein('stack deploy');
+    write('false');
+    expect((await folder.attempt('stack deploy')).code).toBe(1);
+    await folder.skein('stack stop');
+    expect((await folder.attempt('stack start')).stderr).toContain('late_migrate failed');
+    await folder.skein('stack rollback');
+    expect((await folder.attempt('doctor')).stdout).toMatch(
+      /late_migrate\s+has\s+1\s+failing.*?rolled\s+back/s,
+    );
+  });
+
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {
     const at = (hostname: string, domain: string) => ({
       ...BOX,

@@ -5,7 +5,7 @@ import type { Service, ServiceSpec, SwarmNode } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { duration, toggle, type Values } from '../../flags/flag.ts';
-import { hasFeature, isJob, isStopped, SILENT, without } from '../model.ts';
+import { dependenciesOf, hasFeature, isJob, isStopped, SILENT, without } from '../model.ts';
 import { callEach } from '../read_cluster.ts';
 import { atNewestVersion, awaitTaskEnds } from '../rollout/apply.ts';
 import { awaitTurn } from '../rollout/lease.ts';
@@ -84,11 +84,16 @@ export async function startServices(
     context.stdout.write(`Starting ${service.Spec.Name}\n`);
     await change(context.api, service, started);
   }
-  // A start runs no job that has ended.
+  // A start runs no job that has ended. But if a service waits for one that has failed, its wait would never end.
+  const awaited = new Set(
+    services.flatMap(({ Spec }) => dependenciesOf(Spec, names)).map(({ name }) => name),
+  );
+  const isOpen = ({ Spec, JobStatus }: Service) =>
+    awaited.has(Spec.Name) && JobStatus?.Runs?.[0]?.State !== 'complete';
   await awaitServices(
     context,
     stack,
-    services.filter(({ Spec }) => !isJob(Spec)),
+    services.filter((one) => !isJob(one.Spec) || isOpen(one)),
     patience,
   );
 }
