@@ -51,7 +51,6 @@ export class Backups implements Startable {
   private readonly keys: string;
   private readonly ending = new AbortController();
   private readonly turns: RequestTurns;
-  private readonly tools: WorkDependencies;
 
   constructor(
     dependencies: BackupsDependencies,
@@ -61,7 +60,6 @@ export class Backups implements Startable {
     this.keys = join(options.execRoot, 'backup-keys');
     this.here = new NodeBackups(dependencies, { cache: join(options.root, 'backup-cache'), keys: this.keys });
     this.turns = new RequestTurns(dependencies.clock, this.ending.signal);
-    this.tools = { ...dependencies, open: (target) => this.here.open(target) };
   }
 
   async start(): Promise<void> {
@@ -141,7 +139,7 @@ export class Backups implements Startable {
   /** @returns why the work has failed for good, or nothing */
   async work(attempt: AttemptId, signal: AbortSignal): Promise<string> {
     await untilAborted(this.turns.ended(), signal);
-    return doAttempt(this.tools, attempt, signal, this.ending.signal);
+    return doAttempt(this.forWork(), attempt, signal, this.ending.signal);
   }
 
   /** Ends when the operation does. */
@@ -178,8 +176,12 @@ export class Backups implements Startable {
     });
   }
 
+  private forWork(): WorkDependencies {
+    return { ...this.dependencies, open: (target) => this.here.open(target) };
+  }
+
   private runOf(followed: Followed): Promise<Run> {
-    return runOf(this.tools, requestJournal(this.dependencies.node.backup(), followed));
+    return runOf(this.forWork(), requestJournal(this.dependencies.node.backup(), followed));
   }
 
   private async keepSchedule(): Promise<void> {

@@ -2,11 +2,14 @@
 import type { ChildAbort } from '../../shared/async/child_abort.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import type { AttemptId, BackupService, WorkStep } from '../../shared/protocol/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 
 export interface Journal extends Followed {
+  /** Empty for work that is no operation. */
+  readonly operation: Id;
   /** Commits the step together with its notes. */
   readonly write: (step: WorkStep, notes?: readonly string[]) => Promise<void>;
 }
@@ -25,11 +28,12 @@ export function requestJournal(manager: Manager, { signal, tell }: Followed): Jo
       tell({ Note });
     }
   };
-  return { signal, tell, write };
+  return { operation: '', signal, tell, write };
 }
 
 /** Writes in the order of the calls. A write without a sure outcome ends the attempt, and the next one reads the store. */
 export class AttemptJournal implements Journal {
+  readonly operation: Id;
   readonly signal: AbortSignal;
   private readonly manager: Manager;
   private readonly attempt: AttemptId;
@@ -43,6 +47,7 @@ export class AttemptJournal implements Journal {
   constructor(manager: Manager, attempt: AttemptId, lost: ChildAbort) {
     this.manager = manager;
     this.attempt = attempt;
+    this.operation = attempt.id;
     this.lost = lost;
     this.signal = lost.signal;
   }

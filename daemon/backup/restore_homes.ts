@@ -90,12 +90,7 @@ async function restoreGroup(
     run.tell({ Note: group.note });
   }
   const fetches = found.map(({ data, part }) => fetchOf(data, part, restore.as));
-  const { target } = run.backups.settings;
-  const answer = await orderFrom(run, group.nodeId, 'restore', `restoring on ${group.hostname}`, {
-    target,
-    fetches,
-  });
-  for (const name of answer.aside) {
+  for (const name of await fetchOn(run, group, fetches)) {
     run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
   }
   const notes = found.flatMap((one) => restoredNotes(one, one.data, group, restore.as));
@@ -109,6 +104,23 @@ async function restoreGroup(
     await run.write({ kind: 'commit', group: { ...group, data }, lacks: [...lacks.values()] }, notes);
   }
   return [...lacks.values()];
+}
+
+/** @returns the names under which present copies were set aside */
+async function fetchOn(
+  run: Run,
+  { nodeId, hostname }: RestoreGroup,
+  fetches: readonly Fetch[],
+): Promise<readonly string[]> {
+  const { operation, backups } = run;
+  const title = `restoring on ${hostname}`;
+  const onReady = async () => {
+    // The write proves that the attempt still holds.
+    await run.write({ kind: 'notes' });
+    await orderFrom(run, nodeId, 'permit', title, { operation });
+  };
+  const order = { target: backups.settings.target, fetches, operation };
+  return (await orderFrom({ ...run, onReady }, nodeId, 'restore', title, order)).aside;
 }
 
 function restoredNotes(

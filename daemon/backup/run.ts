@@ -39,7 +39,7 @@ export async function orderFrom<Step extends NodeStep>(
   title: string,
   order: BackupMethods[Step]['request'],
 ): Promise<BackupMethods[Step]['answer']> {
-  const { node, signal } = run;
+  const { node, signal, onReady } = run;
   const { leader, leaderNodeId } = await node.managerState();
   // A former leader still reaches the nodes, but it would pause their writers for a result that it cannot record.
   if (!leader && leaderNodeId !== '') {
@@ -51,6 +51,7 @@ export async function orderFrom<Step extends NodeStep>(
   const answer = await followNode(node.openChannel(nodeId), `/skein/backups/node/${step}`, order, {
     signal,
     tell,
+    ...(onReady && { onReady }),
   });
   return backupSteps.readAnswer(step, new Fields(answer, 'Result'));
 }

@@ -22,13 +22,22 @@ export interface WorkDependencies {
 
 export async function runOf(
   { clock, node, open }: WorkDependencies,
-  { signal, tell, write }: Journal,
+  { operation, signal, tell, write }: Journal,
 ): Promise<Run> {
   const { backups } = await node.backup().getSettings(contextOf(signal));
   if (backups === undefined) {
     throw backupFailed('backups have no target: see `skein backup set --help`');
   }
-  return { ...contextOf(signal), tell, write, clock, node, backups, restic: open(backups.settings.target) };
+  return {
+    ...contextOf(signal),
+    operation,
+    tell,
+    write,
+    clock,
+    node,
+    backups,
+    restic: open(backups.settings.target),
+  };
 }
 
 /** @returns the backup, if the work makes one */

@@ -125,6 +125,8 @@ export interface WorkLine<T = unknown> {
   /** Replaces the progress before it. */
   readonly Progress?: string;
   readonly Note?: string;
+  /** Only between nodes: a restore waits for the leader's permit. */
+  readonly Ready?: true;
   readonly Result?: T;
   readonly error?: string;
 }

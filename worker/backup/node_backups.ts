@@ -21,7 +21,8 @@ import { dumpOf } from './dump.ts';
 import { backupFailed } from './errors.ts';
 import { omittedPaths } from './omitted.ts';
 import { type Input, Restic, type ResticFolders, type Work } from './restic.ts';
-import { type Fetch, restoreData } from './restore_data.ts';
+import { arePresent, type Fetch, restoreData } from './restore_data.ts';
+import { RestorePermits } from './restore_permits.ts';
 import { saveFiles } from './save_files.ts';
 import { unnamedVolumes } from './unnamed.ts';
 import { hasReceipt, type RestoreWork, receiptBeside } from './unpack.ts';
@@ -49,6 +50,13 @@ export interface SaveOrder extends Pick<BackupJob, 'kind' | 'names' | 'data' | '
   readonly maxPauseMs: number;
 }
 
+export interface RestoreOrder {
+  readonly target: BackupTarget;
+  readonly fetches: readonly Fetch[];
+  /** Empty if the restore is no operation. It then needs no permit. */
+  readonly operation: string;
+}
+
 export interface Saved {
   /** Of the part. */
   readonly key: string;
@@ -56,6 +64,7 @@ export interface Saved {
 }
 
 export class NodeBackups {
+  readonly permits: RestorePermits;
   private readonly dependencies: NodeBackupsDependencies;
   private readonly folders: ResticFolders;
   private readonly saves = new WorkQueue();
@@ -64,6 +73,7 @@ export class NodeBackups {
   constructor(dependencies: NodeBackupsDependencies, folders: ResticFolders) {
     this.dependencies = dependencies;
     this.folders = folders;
+    this.permits = new RestorePermits(dependencies.clock);
   }
 
   open(target: BackupTarget): Restic {
@@ -91,20 +101,36 @@ export class NodeBackups {
     return unnamedVolumes(this.dependencies);
   }
 
-  /** @returns the names under which present copies were set aside */
-  restore(target: BackupTarget, fetches: readonly Fetch[], work: RestoreWork): Promise<readonly string[]> {
-    const { sideWork } = this.dependencies.volumes;
+  /**
+   * @param askPermit tells the leader that all files are on the disk
+   * @returns the names under which present copies were set aside
+   */
+  restore(order: RestoreOrder, work: RestoreWork, askPermit: () => void): Promise<readonly string[]> {
+    const { target, fetches, operation } = order;
+    const { volumes } = this.dependencies;
+    const untilPermitted = async () =>
+      operation === '' ? undefined : this.permits.untilPermitted(operation, askPermit, work.signal);
     return this.restores.run(async () => {
       work.signal.throwIfAborted();
+      const earlier = operation === '' ? undefined : this.permits.recall(operation, fetches);
+      if (earlier !== undefined && (await arePresent(volumes, fetches))) {
+        return earlier;
+      }
       try {
-        await sideWork.claim(
+        await volumes.sideWork.claim(
           fetches.map(({ name }) => name),
           RESTORER,
           'restored',
         );
-        return await restoreData({ ...this.dependencies, restic: this.open(target) }, fetches, work);
+        const aside = await restoreData(
+          { ...this.dependencies, restic: this.open(target), untilPermitted },
+          fetches,
+          work,
+        );
+        this.permits.remember(operation, fetches, aside);
+        return aside;
       } finally {
-        sideWork.release(RESTORER);
+        volumes.sideWork.release(RESTORER);
       }
     });
   }

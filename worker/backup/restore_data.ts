@@ -36,6 +36,8 @@ interface Dependencies {
   readonly runtime: Pick<ContainerRuntime, 'list'>;
   readonly volumes: LocalVolumes;
   readonly restic: Restic;
+  /** Before each install. */
+  readonly untilPermitted?: () => Promise<void>;
 }
 
 /** @returns the names under which present copies were set aside */
@@ -100,6 +102,7 @@ async function restoreTogether(
         installs.push(() => staging.install(name, ROUND));
       }
     }
+    await dependencies.untilPermitted?.();
     await checkPlaces(dependencies, fetches);
     signal.throwIfAborted();
     const aside: string[] = [];
@@ -113,6 +116,14 @@ async function restoreTogether(
       ...scratches.map((path) => rm(path, { recursive: true, force: true })),
     ]);
   }
+}
+
+export async function arePresent(volumes: LocalVolumes, fetches: readonly Fetch[]): Promise<boolean> {
+  const present = await volumes.list();
+  const found = fetches.map(({ name }) =>
+    isFolder(name) ? hasFiles(name) : present.some((one) => one.name === name),
+  );
+  return (await Promise.all(found)).every(Boolean);
 }
 
 function comesWith(inner: Fetch, outer: Fetch): boolean {

@@ -20,12 +20,13 @@ type Handlers = JsonHandlers<Pick<BackupMethods, NodeStep>>;
 type PartOrder = BackupMethods['save']['request'];
 
 export function nodeStepRoutes(app: FastifyInstance, backups: () => Backups, { log }: RouteTools): void {
-  for (const step of backupSteps.methods.filter((method) => method !== 'work')) {
-    app.post(
-      `/skein/backups/node/${step}`,
-      withLines(log, (fields, followed) => take(handlersOf(backups().here, followed), step, fields)),
-    );
-  }
+  const serve = (step: NodeStep) =>
+    withLines(log, (fields, followed) => take(handlersOf(backups().here, followed), step, fields));
+  app.post('/skein/backups/node/save', serve('save'));
+  app.post('/skein/backups/node/restore', serve('restore'));
+  app.post('/skein/backups/node/permit', serve('permit'));
+  app.post('/skein/backups/node/unlock', serve('unlock'));
+  app.post('/skein/backups/node/unnamed', serve('unnamed'));
   app.post('/skein/backups/node/work', async (request, reply): Promise<BackupMethods['work']['answer']> => {
     if (!isFromManager(request.raw)) {
       throw new SkeinError('denied', 'managers-only', 'only the leader hands out this work');
@@ -47,7 +48,11 @@ function handlersOf(here: NodeBackups, { signal, tell }: Followed): Handlers {
   };
   return {
     save: async (order) => here.save(saveOrderOf(order), work),
-    restore: async ({ target, fetches }) => ({ aside: await here.restore(target, fetches, work) }),
+    restore: async (order) => ({ aside: await here.restore(order, work, () => tell({ Ready: true })) }),
+    permit: async ({ operation }) => {
+      here.permits.permit(operation);
+      return {};
+    },
     unlock: async ({ target }) =>
       here
         .open(target)

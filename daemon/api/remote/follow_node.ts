@@ -10,7 +10,9 @@ const MAX_LINE_LENGTH = 4 * 1024 * 1024;
 
 export interface Followed {
   readonly signal: AbortSignal;
-  readonly tell: (line: Pick<WorkLine, 'Progress' | 'Note'>) => void;
+  readonly tell: (line: Pick<WorkLine, 'Progress' | 'Note' | 'Ready'>) => void;
+  /** Answers a node's line `Ready`. */
+  readonly onReady?: () => Promise<unknown>;
 }
 
 /** Ends the channel. The caller checks the result. @throws SkeinError `node-work-failed` with the node's own words */
@@ -18,7 +20,7 @@ export async function followNode(
   channel: Duplex,
   path: string,
   body: unknown,
-  { signal, tell }: Followed,
+  { signal, tell, onReady }: Followed,
   moreHeaders: Readonly<Record<string, string>> = {},
 ): Promise<unknown> {
   try {
@@ -39,7 +41,11 @@ export async function followNode(
       if (line.has('error') || line.has('message')) {
         throw failed(line.string('error') || line.string('message'));
       }
-      tell(line.has('Note') ? { Note: line.string('Note') } : { Progress: line.string('Progress') });
+      if (line.has('Ready')) {
+        await onReady?.();
+      } else {
+        tell(line.has('Note') ? { Note: line.string('Note') } : { Progress: line.string('Progress') });
+      }
     }
     throw failed('the node ended its answer before the work');
   } catch (error) {

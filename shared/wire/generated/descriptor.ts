@@ -78,7 +78,7 @@ export const MESSAGES = {
   ExpectedData: {"fields":{"name":{"type":"string","id":1},"mark":{"type":"DataMark","id":2},"accepts":{"type":"DataAcceptance","id":3}}},
   ExternalCa: {"fields":{"url":{"type":"string","id":1},"caCertPem":{"type":"string","id":2}}},
   FetchImageRequest: {"fields":{"wanted":{"type":"WantedImage","id":1},"nodeId":{"type":"string","id":2},"part":{"type":"string","id":3}}},
-  FetchOrder: {"fields":{"target":{"type":"BackupTarget","id":1},"fetches":{"rule":"repeated","type":"DataFetch","id":2}}},
+  FetchOrder: {"fields":{"target":{"type":"BackupTarget","id":1},"fetches":{"rule":"repeated","type":"DataFetch","id":2},"operation":{"type":"string","id":3}}},
   FetchesInstalled: {"fields":{"aside":{"rule":"repeated","type":"string","id":1}}},
   FigureRequest: {"fields":{"probes":{"rule":"repeated","type":"MetricProbe","id":1}}},
   FileTarget: {"fields":{"name":{"type":"string","id":1},"uid":{"type":"string","id":2},"gid":{"type":"string","id":3},"mode":{"type":"int64","id":4}}},
@@ -104,6 +104,7 @@ export const MESSAGES = {
   ImageVerdict: {"fields":{"id":{"type":"string","id":1},"service":{"type":"string","id":2},"isElsewhere":{"type":"bool","id":3},"isMadeElsewhere":{"type":"bool","id":4},"isPinned":{"type":"bool","id":5}}},
   ImageVerdicts: {"fields":{"verdicts":{"rule":"repeated","type":"ImageVerdict","id":1}}},
   ImageVolume: {"fields":{"serviceId":{"type":"string","id":1},"target":{"type":"string","id":2}}},
+  InstallPermit: {"fields":{"operation":{"type":"string","id":1}}},
   IpamConfig: {"oneofs":{"_subnet":{"oneof":["subnet"]},"_range":{"oneof":["range"]},"_gateway":{"oneof":["gateway"]}},"fields":{"subnet":{"type":"string","id":1,"options":{"proto3_optional":true}},"range":{"type":"string","id":2,"options":{"proto3_optional":true}},"gateway":{"type":"string","id":3,"options":{"proto3_optional":true}},"auxAddresses":{"keyType":"string","type":"string","id":4}}},
   IpamOptions: {"fields":{"driver":{"type":"string","id":1},"options":{"keyType":"string","type":"string","id":2},"configs":{"rule":"repeated","type":"IpamConfig","id":3}}},
   IssueCertificateRequest: {"fields":{"csrPem":{"type":"string","id":1},"token":{"type":"string","id":2},"availability":{"type":"NodeAvailability","id":3}}},
@@ -369,6 +370,6 @@ export const ENUMS: Record<string, IEnum & Pick<IType, "reserved">> = {
 };
 
 export const JSON_SERVICES = {
-  BackupSteps: {"methods":{"Save":{"requestType":"PartOrder","responseType":"PartSaved"},"Restore":{"requestType":"FetchOrder","responseType":"FetchesInstalled"},"Unlock":{"requestType":"UnlockOrder","responseType":"Empty"},"Unnamed":{"requestType":"Empty","responseType":"UnnamedVolumes"},"Work":{"requestType":"WorkOrder","responseType":"WorkOutcome"}}},
+  BackupSteps: {"methods":{"Save":{"requestType":"PartOrder","responseType":"PartSaved"},"Restore":{"requestType":"FetchOrder","responseType":"FetchesInstalled"},"Permit":{"requestType":"InstallPermit","responseType":"Empty"},"Unlock":{"requestType":"UnlockOrder","responseType":"Empty"},"Unnamed":{"requestType":"Empty","responseType":"UnnamedVolumes"},"Work":{"requestType":"WorkOrder","responseType":"WorkOutcome"}}},
   MoveSteps: {"methods":{"Offer":{"requestType":"MoveRound","responseType":"MoveOffer"},"Mark":{"requestType":"MovePassBound","responseType":"MoveMark"},"Send":{"requestType":"MovePass","responseType":"MoveSent"},"Confirm":{"requestType":"MoveConfirmation","responseType":"Empty"},"Accept":{"requestType":"MoveAcceptance","responseType":"Empty"},"Receive":{"requestType":"MovePass","responseType":"Empty"},"Flush":{"requestType":"MovePassBound","responseType":"Empty"},"Install":{"requestType":"MoveRound","responseType":"MoveVolumeNames"},"End":{"requestType":"MoveRound","responseType":"MoveVolumeNames"}}},
 };

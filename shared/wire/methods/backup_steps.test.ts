@@ -33,6 +33,7 @@ it('a node reads the orders of release 1.1.0', () => {
   expect(backupSteps.readRequest('restore', json({ target, fetches: [{ ...fetch, from: 'n' }] }))).toEqual({
     target,
     fetches: [fetch],
+    operation: '',
   });
 });
 

@@ -5,6 +5,7 @@ import type { MethodDefinition } from '@grpc/proto-loader'
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 import type { FetchOrder as _skein_v1_FetchOrder, FetchOrder__Output as _skein_v1_FetchOrder__Output } from '../../skein/v1/FetchOrder.ts';
 import type { FetchesInstalled as _skein_v1_FetchesInstalled, FetchesInstalled__Output as _skein_v1_FetchesInstalled__Output } from '../../skein/v1/FetchesInstalled.ts';
+import type { InstallPermit as _skein_v1_InstallPermit, InstallPermit__Output as _skein_v1_InstallPermit__Output } from '../../skein/v1/InstallPermit.ts';
 import type { PartOrder as _skein_v1_PartOrder, PartOrder__Output as _skein_v1_PartOrder__Output } from '../../skein/v1/PartOrder.ts';
 import type { PartSaved as _skein_v1_PartSaved, PartSaved__Output as _skein_v1_PartSaved__Output } from '../../skein/v1/PartSaved.ts';
 import type { UnlockOrder as _skein_v1_UnlockOrder, UnlockOrder__Output as _skein_v1_UnlockOrder__Output } from '../../skein/v1/UnlockOrder.ts';
@@ -13,6 +14,15 @@ import type { WorkOrder as _skein_v1_WorkOrder, WorkOrder__Output as _skein_v1_W
 import type { WorkOutcome as _skein_v1_WorkOutcome, WorkOutcome__Output as _skein_v1_WorkOutcome__Output } from '../../skein/v1/WorkOutcome.ts';
 
 export interface BackupStepsClient extends grpc.Client {
+  Permit(argument: _skein_v1_InstallPermit, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Permit(argument: _skein_v1_InstallPermit, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Permit(argument: _skein_v1_InstallPermit, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  Permit(argument: _skein_v1_InstallPermit, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  permit(argument: _skein_v1_InstallPermit, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  permit(argument: _skein_v1_InstallPermit, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  permit(argument: _skein_v1_InstallPermit, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  permit(argument: _skein_v1_InstallPermit, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   Restore(argument: _skein_v1_FetchOrder, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_FetchesInstalled__Output>): grpc.ClientUnaryCall;
   Restore(argument: _skein_v1_FetchOrder, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_FetchesInstalled__Output>): grpc.ClientUnaryCall;
   Restore(argument: _skein_v1_FetchOrder, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_FetchesInstalled__Output>): grpc.ClientUnaryCall;
@@ -61,6 +71,8 @@ export interface BackupStepsClient extends grpc.Client {
 }
 
 export interface BackupStepsHandlers extends grpc.UntypedServiceImplementation {
+  Permit: grpc.handleUnaryCall<_skein_v1_InstallPermit__Output, _skein_v1_Empty>;
+  
   Restore: grpc.handleUnaryCall<_skein_v1_FetchOrder__Output, _skein_v1_FetchesInstalled>;
   
   Save: grpc.handleUnaryCall<_skein_v1_PartOrder__Output, _skein_v1_PartSaved>;
@@ -74,6 +86,7 @@ export interface BackupStepsHandlers extends grpc.UntypedServiceImplementation {
 }
 
 export interface BackupStepsDefinition extends grpc.ServiceDefinition {
+  Permit: MethodDefinition<_skein_v1_InstallPermit, _skein_v1_Empty, _skein_v1_InstallPermit__Output, _skein_v1_Empty__Output>
   Restore: MethodDefinition<_skein_v1_FetchOrder, _skein_v1_FetchesInstalled, _skein_v1_FetchOrder__Output, _skein_v1_FetchesInstalled__Output>
   Save: MethodDefinition<_skein_v1_PartOrder, _skein_v1_PartSaved, _skein_v1_PartOrder__Output, _skein_v1_PartSaved__Output>
   Unlock: MethodDefinition<_skein_v1_UnlockOrder, _skein_v1_Empty, _skein_v1_UnlockOrder__Output, _skein_v1_Empty__Output>

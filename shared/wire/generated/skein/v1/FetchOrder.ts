@@ -6,9 +6,11 @@ import type { DataFetch as _skein_v1_DataFetch, DataFetch__Output as _skein_v1_D
 export interface FetchOrder {
   'target'?: (_skein_v1_BackupTarget | null);
   'fetches'?: (_skein_v1_DataFetch)[];
+  'operation'?: (string);
 }
 
 export interface FetchOrder__Output {
   'target': (_skein_v1_BackupTarget__Output | null);
   'fetches': (_skein_v1_DataFetch__Output)[];
+  'operation': (string);
 }
