@@ -20,7 +20,7 @@ export interface ExpectedData {
   readonly mark: DataMark;
   /**
    * `marked`: only data with this mark. `unmarked`: the data is on the node, and may not have got this mark yet.
-   * `any`: the generation begins with this task, on whatever the node has or on a new volume.
+   * `any`: the generation begins with this task, on whatever the node has or on a new volume, unless it has begun already.
    */
   readonly accepts: 'marked' | 'unmarked' | 'any';
 }

@@ -131,6 +131,17 @@ describe('a volume', () => {
     expect(await marks.list()).toEqual([{ name: 'data', mark: mark(3), state: 'current' }]);
   });
 
+  it('does not begin again with a mark that it has had, once it is missing or left', async () => {
+    const mount = unmount(join(root, 'volumes'));
+    boot();
+    expect(await marks.check(expected('data', 'any'))).toBe('missing');
+    expect(await marks.check(expected('data', 'any', mark(2)))).toBeUndefined();
+    mount();
+    expect(await marks.check(expected('data', 'any'))).toBeUndefined();
+    await marks.obey({ action: 'leave', name: 'data', mark: mark() });
+    expect(await marks.check(expected('data', 'any', mark(0)))).toBe('older');
+  });
+
   it('is reported as removed until its name has a new mark', async () => {
     await volumes.remove('data');
     boot();

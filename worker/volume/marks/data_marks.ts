@@ -174,7 +174,7 @@ export class DataMarks implements Startable {
   }
 
   private async firstTrouble(data: readonly ExpectedData[]): Promise<string> {
-    for (const expected of data.filter(({ accepts }) => accepts !== 'any')) {
+    for (const expected of data) {
       const trouble = await this.check(expected);
       if (trouble !== undefined) {
         return troubleText(expected.name, trouble);

@@ -23,13 +23,15 @@ export function troubleOf(
   sight: DataSight,
   isEmpty: boolean,
 ): DataTrouble | undefined {
+  const note = sight.note?.isRemoved ? undefined : sight.note;
   if (accepts === 'any') {
-    return undefined;
+    // A generation begins once. A task that comes later, as from a restored state, needs what the node has written since.
+    const hasBegun = note !== undefined && (isSameMark(mark, note.mark) || isEarlierMark(mark, note.mark));
+    return hasBegun ? troubleOf({ name, mark: note.mark, accepts: 'marked' }, sight, isEmpty) : undefined;
   }
   if (sight.place === undefined) {
     return 'missing';
   }
-  const note = sight.note?.isRemoved ? undefined : sight.note;
   if (note !== undefined && isSameMark(note.mark, mark)) {
     if (note.isLeft) {
       return 'older';
