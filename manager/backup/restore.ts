@@ -12,7 +12,8 @@ import { forgetNode, hasLiveTasks, orphanTasks } from '../control/calls/nodes.ts
 import { tieOf } from '../homes/claims.ts';
 import { localHomes } from './status/backups.ts';
 import { inBatches } from '../store/commit/weight.ts';
-import { isOnNode, putCopy } from '../homes/records.ts';
+import { hasStarted, isOnNode, putCopy } from '../homes/records.ts';
+import { shutDown } from '../homes/release.ts';
 import { adoptRestored } from '../homes/settle.ts';
 import { realDisk } from '../raft/storage/disk.ts';
 import { openDataKey } from '../raft/storage/key.ts';
@@ -83,6 +84,7 @@ export async function replaceManagers(store: Store, node: Node, loss?: Loss): Pr
   await store.update((tx) => noteRestore(tx, node.id, loss === undefined ? [] : gone));
   await store.update((tx) => tx.create('node', node));
   await doubtHomes(store);
+  await forgetTypedConstraints(store);
   for (const { id } of gone) {
     for (const task of store.view.tasksByNode(id).filter(isStateful)) {
       await store.update((tx) => adoptRestored({ tx, places: new VolumePlaces() }, task));
@@ -106,6 +108,22 @@ async function doubtHomes(store: Store): Promise<void> {
     await store.update((tx) => {
       for (const { spec, copy } of batch) {
         putCopy(tx, spec.name, { ...copy, restoredAt: tx.now });
+      }
+    });
+  }
+}
+
+/** The person may have taken such a constraint back since the backup, so it gives up no data any more. */
+async function forgetTypedConstraints(store: Store): Promise<void> {
+  for (const { id } of [...store.view.all('service')].filter((one) => one.typedConstraints !== undefined)) {
+    await store.update((tx) => {
+      const stored = tx.get('service', id);
+      if (stored !== undefined) {
+        const { typedConstraints: _, ...service } = stored;
+        tx.update('service', service);
+      }
+      for (const task of tx.tasksByService(id).filter((one) => isOnNode(one) && !hasStarted(one))) {
+        shutDown(tx, task);
       }
     });
   }

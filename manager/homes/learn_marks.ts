@@ -31,9 +31,9 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
     return;
   }
   const homes = kin.filter(({ state }) => state === 'home');
-  const [newest] = (homes.length > 0 ? homes : kin.filter(({ state }) => state === 'left')).sort(
-    (a, b) => generationOf(b) - generationOf(a),
-  );
+  // A restored state may know the data only as a plan.
+  const others = kin.filter((copy) => copy.state === 'left' || isEarlierMark(copy.nextMark, mark));
+  const [newest] = (homes.length > 0 ? homes : others).sort((a, b) => generationOf(b) - generationOf(a));
   // On a home's own node, another mark is of a disk that has returned and hides it. Only a restored record is outdated.
   const isHidden = own?.state === 'home' && own.restoredAt === undefined;
   // A restored state also believes a node that cannot see its copy now. Other states know why such a copy has no record.

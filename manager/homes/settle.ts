@@ -21,6 +21,7 @@ import {
   putCopy,
   writerOf,
 } from './records.ts';
+import { stopUsers } from './release.ts';
 import { allows, constraintsOf, siteOf } from './whereabouts.ts';
 
 /** A reader that is younger than this came with the same deploy as the writer, and has no copy of its own. */
@@ -142,7 +143,13 @@ export function settleLate(tx: WriteTransaction, name: string, plan: Copy): void
   const isKin = (other: Copy) =>
     plan.writers.some(({ service }) => writerOf(other, service) !== undefined) ||
     (markOf(plan) !== undefined && markOf(other)?.id === markOf(plan)?.id);
-  const hasMovedOn = bindingCopies(tx, name).some((other) => other.nodeId !== plan.nodeId && isKin(other));
+  const others = bindingCopies(tx, name).filter((other) => other.nodeId !== plan.nodeId && isKin(other));
+  // A home from a backup of the state is older than the plan's start, which may have been long ago.
+  const hasMovedOn = others.some(({ restoredAt }) => restoredAt === undefined);
+  for (const outdated of hasMovedOn ? [] : others) {
+    stopUsers(tx, [name], outdated.nodeId);
+    putCopy(tx, name, leftBehind(outdated));
+  }
   putCopy(tx, name, { ...plan, state: hasMovedOn && plan.storage === 'local' ? 'left' : 'home' });
 }
 

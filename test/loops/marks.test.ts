@@ -334,6 +334,17 @@ describe('a home with a mark', () => {
       expect([copies(), record(other)?.trouble]).toEqual([{ [home]: 'left', [other]: 'home' }, 'missing']);
     });
 
+    it('yields to a plan whose mark is on its node', async () => {
+      const plan = { ...siteOf(loops.store.view, other), storage: 'local', apart: [] } as const;
+      const writers = record()?.writers ?? [];
+      await loops.store.update((tx) =>
+        putCopy(tx, 'data', { ...plan, writers, state: 'planned', nextMark: later(first) }),
+      );
+      await register(other, later(first));
+      await pass(30_000);
+      expect([where(), copies()]).toEqual([other, { [home]: 'left', [other]: 'home' }]);
+    });
+
     it('counts as older if its node knows that it was left', async () => {
       await register(home, first, 'left');
       expect(record()?.trouble).toBe('older');
@@ -355,6 +366,14 @@ it('a first plan becomes the home by its mark, although no start was reported', 
   await loops.store.update((tx) => putCopy(tx, 'data', { ...plan, state: 'planned', nextMark: mark }));
   await register('n2', mark);
   expect(record('n2')).toMatchObject({ state: 'home', mark });
+});
+
+it('a state that knows only the plan of data takes a later copy', async () => {
+  const mark = { id: 'a', generation: 1, origin: 'n2' };
+  const plan = { ...siteOf(loops.store.view, 'n2'), storage: 'local', writers: [], apart: [] } as const;
+  await loops.store.update((tx) => putCopy(tx, 'data', { ...plan, state: 'planned', nextMark: mark }));
+  await register('n3', later(mark, 'n3'));
+  expect(copies()).toEqual({ n2: 'planned', n3: 'home' });
 });
 
 it('a state that knows nothing of the data takes its newest copy', async () => {

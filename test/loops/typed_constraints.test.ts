@@ -1,8 +1,9 @@
 // Of all changes of constraints, only a typed one gives up a home: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { replaceManagers } from '../../manager/backup/restore.ts';
 import { guardEarlierLeader } from '../../manager/control/earlier_leader.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
-import { serviceSpec } from '../support/objects.ts';
+import { node, serviceSpec } from '../support/objects.ts';
 import { commandsIn, DataScene, using } from './data_scene.ts';
 import { policy } from './harness.ts';
 import { CONTEXT } from './operated.ts';
@@ -138,6 +139,16 @@ it('a typed constraint that was taken back counts no more', async () => {
   );
   expect(scene.service('db').typedConstraints).toBeUndefined();
   expect(await refusalOf(scene.api.updateService(request('previous'), CONTEXT))).toContain('volume move');
+});
+
+it('a typed constraint that no task had followed gives up nothing in a restored state', async () => {
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.setNode('n2', { availability: 'drain' });
+  await scene.type('skein service update --constraint-rm node.id==n1 --constraint-add node.id==n2 db');
+  await replaceManagers(scene.store, node({ id: 'restored' }));
+  await scene.setNode('n2', { availability: 'active' });
+  await scene.pass();
+  expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'home' }]);
 });
 
 it('the refusal first frees the service of its old constraint', async () => {
