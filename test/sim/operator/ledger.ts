@@ -118,6 +118,9 @@ export class Ledger {
   started(task: Task): void {
     this.followPioneers();
     const host = this.hostOf(task.nodeId);
+    for (const { disowned } of this.isStateRestored && this.isWanted(task) ? this.all() : []) {
+      disowned.delete(task.id);
+    }
     for (const account of this.accountsOf(task)) {
       const files = host?.containers.data.open(account.name);
       if (host === undefined || files === undefined) {
@@ -235,10 +238,11 @@ export class Ledger {
     return canReport && this.view?.get('node', holder.nodeId)?.status.state === 'ready';
   }
 
-  private isWanted({ id }: Task): boolean {
+  /** A restored state may have a running task on no node yet. */
+  private isWanted({ id, nodeId }: Task): boolean {
     const task = this.view?.get('task', id);
     return (
-      task !== undefined &&
+      task?.nodeId === nodeId &&
       !isTerminal(task.desiredState) &&
       !isTerminal(task.status.state) &&
       this.view?.get('service', task.serviceId) !== undefined
