@@ -7,10 +7,15 @@ import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts'
 import { Transaction } from '../../../manager/store/commit/transaction.ts';
 import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
-import { SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
+import type { Task } from '../../../shared/model/task.ts';
+import { isFolder, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../../shared/protocol/backup.ts';
 import type { DataNote } from '../../../worker/volume/marks/api.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
+import type { DataDisk } from '../machine/data_disk.ts';
+import { SimMarkStorage } from '../machine/mark_storage.ts';
+import { Volumes } from '../machine/volumes.ts';
+import type { Step, StepKind } from '../operator/steps.ts';
 import { type Method, type Mutant, patch, patchAll } from './mutant.ts';
 
 type Request = { readonly spec: ServiceSpec };
@@ -34,7 +39,51 @@ function withLabel(key: string, value: string): (request: Request) => Request {
   });
 }
 
+/** Each concerns the first application, and the host with its data or else the first host. */
+function stepsOf(pauseMs: number, ...kinds: readonly StepKind[]): readonly Step[] {
+  return kinds.map((kind) => ({ kind, what: 0, where: 0, dice: 0.6, pauseMs, faults: [] }));
+}
+
 export const HOME_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'marks the data of a task that is only ready',
+    rules: ['rows-served', 'no-needless-wait'],
+    seed: 6,
+    hasOperator: true,
+    steps: stepsOf(100, 'constraint-add', 'restore-state'),
+    breakIt: () =>
+      patch(Volumes.prototype, 'mount', (original) => {
+        return function mount(this: Volumes, task: Task) {
+          Reflect.apply(original, this, [task]);
+          void this.marks.claim({ taskId: task.id, data: task.data ?? [], names: [], kept: [] });
+        } as Method;
+      }),
+  },
+  {
+    name: 'knows only the marks of the volumes that it sees',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    steps: stepsOf(
+      2_000,
+      'disk-missing',
+      'release',
+      'disk-returns',
+      'release',
+      'disk-missing',
+      'restore-state',
+      'deploy',
+    ),
+    breakIt: () =>
+      patch(SimMarkStorage.prototype, 'write', (original) => {
+        return async function write(this: { readonly disk: DataDisk }, name: string, note: DataNote) {
+          await Reflect.apply(original, this, [name, note]);
+          if (!isFolder(name)) {
+            this.disk.noteFile.delete(name);
+          }
+        } as Method;
+      }),
+  },
   {
     name: 'starts a task on whatever data its node has',
     rules: ['rows-served'],

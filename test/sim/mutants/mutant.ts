@@ -1,4 +1,5 @@
 // A mutant is a defect that is put into the real code while a test runs, and taken out again.
+import type { Step } from '../operator/steps.ts';
 import type { SimulationOptions } from '../simulation.ts';
 import type { Rule } from '../world.ts';
 
@@ -12,6 +13,8 @@ export interface Mutant {
   readonly histories?: Omit<SimulationOptions, 'seed'>;
   /** Whether an operator's histories show it. They take no options. */
   readonly hasOperator?: true;
+  /** The operator's steps, when few seeds have those that show the defect. */
+  readonly steps?: readonly Step[];
   /** Puts the defect in. Returns a function that takes it out. */
   readonly breakIt: () => () => void;
 }

@@ -26,8 +26,15 @@ export function everyOneIsSeen(mutants: readonly Mutant[]): void {
   });
 }
 
-async function violationOf({ hasOperator, histories }: Mutant, seed: number): Promise<Violation | undefined> {
-  return (await (hasOperator ? operate({ seed }) : simulate({ life: false, ...histories, seed }))).violation;
+async function violationOf(
+  { hasOperator, histories, steps }: Mutant,
+  seed: number,
+): Promise<Violation | undefined> {
+  return (
+    await (hasOperator
+      ? operate({ seed, ...(steps && { steps }) })
+      : simulate({ life: false, ...histories, seed }))
+  ).violation;
 }
 
 /** The first history, from the mutant's seed on, that breaks any rule. */
