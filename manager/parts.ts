@@ -34,6 +34,7 @@ import { OperationProgress } from './operations/progress.ts';
 import { OperationRunner } from './operations/runner.ts';
 import { Orchestrator } from './orchestrator/orchestrator.ts';
 import type { RaftNode } from './raft/api.ts';
+import { RolloutDriver } from './rollouts/driver.ts';
 import { Advisor } from './scheduler/advisor.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { ReplicatedStore } from './store/store.ts';
@@ -144,6 +145,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
       ...loop('operations'),
       progress,
       drivers: {
+        rollout: new RolloutDriver({ store, clock, random, volumes, progress }),
         backup: backups.backup,
         restore: backups.restore,
         ...(moveSteps && { move: new MoveDriver({ ...loop('data-moves'), volumes, steps: moveSteps }) }),

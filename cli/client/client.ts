@@ -4,6 +4,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { CliError, ConnectionError, messageOf } from '../errors.ts';
 import type { Endpoint } from './host.ts';
 import { connect, type Transport } from './transport.ts';
@@ -33,12 +34,22 @@ export interface Call {
 /** An error the daemon answered: `{"message": …}` with an HTTP status. */
 export class ApiError extends CliError {
   readonly status: number;
+  /** Undefined from a daemon before 1.2.0. */
+  readonly code: string | undefined;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, code?: string) {
     super(`Error response from daemon: ${message}`);
     this.name = 'ApiError';
     this.status = status;
+    this.code = code;
   }
+}
+
+/** @param fromOlder reads the text instead. Only for a daemon that sends no code: one before 1.2.0, or Docker's */
+export function hasCode(error: unknown, code: string, fromOlder: (text: string) => boolean): boolean {
+  return (
+    error instanceof ApiError && (error.code === undefined ? fromOlder(error.message) : error.code === code)
+  );
 }
 
 export class Client {
@@ -66,7 +77,7 @@ export class Client {
     const response = await this.send(method, path, call);
     const status = response.statusCode ?? 0;
     if (status < 200 || status > 299) {
-      throw new ApiError(status, await errorText(response));
+      throw new ApiError(status, await errorText(response), response.headers[ERROR_CODE_HEADER]?.toString());
     }
     return response;
   }

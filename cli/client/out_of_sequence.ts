@@ -1,12 +1,13 @@
 // Repeats an update that was refused because its object has changed since it was read. The managers also write services,
 // for example their status.
-import { ApiError } from './client.ts';
+import { type Client, hasCode } from './client.ts';
+import type { Service } from './types.ts';
 
 /** The managers write a service a few times in a row at most. */
 const MAX_TRIES = 10;
 
-export function isOutOfSequence(error: unknown): boolean {
-  return error instanceof ApiError && error.message.includes('out of sequence');
+function isOutOfSequence(error: unknown): boolean {
+  return hasCode(error, 'out-of-sequence', (text) => text.includes('out of sequence'));
 }
 
 /** @param change reads the object and writes it back. Not for a rollback, because the other change may have been one too */
@@ -20,4 +21,17 @@ export async function untilInSequence<T>(change: () => Promise<T>): Promise<T> {
       }
     }
   }
+}
+
+export function atNewestVersion<T>(
+  api: Client,
+  service: Service,
+  call: (version: number) => Promise<T>,
+): Promise<T> {
+  let isFirst = true;
+  return untilInSequence(async () => {
+    const { Version } = isFirst ? service : await api.get<Service>(`/services/${service.ID}`);
+    isFirst = false;
+    return call(Version.Index);
+  });
 }

@@ -1,6 +1,6 @@
 // Creates a container for `skein create` and `skein run`: reads the files that its flags name, and pulls a missing image.
 import { access, writeFile } from 'node:fs/promises';
-import { ApiError } from '../client/client.ts';
+import { hasCode } from '../client/client.ts';
 import { registryAuthFor } from '../client/registry_auth.ts';
 import type { Context } from '../context.ts';
 import { CliError, EXIT_USAGE, messageOf, UsageError } from '../errors.ts';
@@ -54,7 +54,7 @@ export async function createContainer(
     await fetchImage();
   }
   const created = await create().catch(async (error: unknown) => {
-    if (pull !== 'missing' || !(error instanceof ApiError) || !/No such image/.test(error.message)) {
+    if (pull !== 'missing' || !hasCode(error, 'image-not-found', (text) => text.includes('No such image'))) {
       throw error;
     }
     stderr.write(`Unable to find image '${withTag(image)}' locally\n`);

@@ -1,6 +1,6 @@
 // `--dry-run`: sends a command's request to the path that changes nothing, and prints the difference, the placement and what
 // would fail.
-import { ApiError, type Call } from '../client/client.ts';
+import { hasCode, type Call } from '../client/client.ts';
 import type { NodeVerdict } from '../../shared/api/explain.ts';
 import type { Service, ServiceSpec } from '../client/types.ts';
 import type { Context } from '../context.ts';
@@ -40,7 +40,7 @@ export async function dryRun(
 ): Promise<number> {
   const path = `/skein/dry-run/services/${service === undefined ? 'create' : `${service.ID}/update`}`;
   const run = await api.post<DryRun>(path, call).catch((error: unknown) => {
-    const isOld = error instanceof ApiError && error.message.endsWith(': page not found');
+    const isOld = hasCode(error, 'page-not-found', (text) => text.endsWith(': page not found'));
     throw isOld ? new CliError('this daemon has no --dry-run: upgrade skeind. Nothing was changed') : error;
   });
   for (const warning of run.Warnings) {

@@ -13,11 +13,11 @@ import type { Project } from './compose/project.ts';
 import { partOfGoal, selectedKeys } from './daily/selection.ts';
 import { type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
-import { readOrigin } from './origin.ts';
-import { rest } from './rollout/lease.ts';
+import { readCommit, readOrigin } from './origin.ts';
 import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 import { readSources } from './sources.ts';
 import { translate } from './specs/translate.ts';
+import { rest } from './waits.ts';
 
 /** It begins the names of services and of releases, which have 63 and 64 characters at most. */
 const STACK_NAME = /^[a-zA-Z0-9][\w-]{0,49}$/;
@@ -70,7 +70,7 @@ export const command = defineCommand({
     if (Object.keys(project.services).length === 0) {
       throw new CliError('the file has no service to deploy: add one, or choose a --profile');
     }
-    const origin = readOrigin(context, loaded.directory);
+    const facts = Promise.all([readOrigin(context, loaded.directory), readCommit(context, loaded.directory)]);
     const keys = services.length > 0 ? selectedKeys(loaded, services, !flags['no-deps']) : undefined;
     return rollOut(context, project.name, flags, async (cluster) => {
       // Compose takes a service in this place.
@@ -84,7 +84,9 @@ export const command = defineCommand({
           `This makes a new stack named ${name}. To deploy only that service, use --service ${name}\n`,
         );
       }
-      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin: await origin };
+      const [place, commit] = await facts;
+      const origin = { ...place, ...commit };
+      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin };
       return keys === undefined ? goal : partOfGoal(goal, keys, cluster);
     });
   },

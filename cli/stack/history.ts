@@ -1,4 +1,5 @@
 // skein stack history
+import { commitText } from '../../shared/api/stack_history.ts';
 import { ago, truncateText } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
@@ -12,12 +13,18 @@ const HEADERS = {
   Release: 'RELEASE',
   Created: 'CREATED',
   State: 'STATE',
+  Author: 'AUTHOR',
+  ShortCommit: 'COMMIT',
   Cause: 'CAUSE',
   Changes: 'CHANGES',
 };
-const COLUMNS = { headers: HEADERS, table: Object.keys(HEADERS), quiet: 'Release' };
-/** Cells that the other columns take at most. */
-const OTHER_COLUMNS = 63;
+type Column = keyof typeof HEADERS;
+type Row = Readonly<Record<Column, string | number>>;
+const ALL = Object.keys(HEADERS) as readonly Column[];
+/** Between two columns, and the least width of a column with that gap. */
+const TABLE = { gap: 3, least: 10 };
+/** Cells. */
+const LEAST_ROOM = 12;
 
 export const command = defineCommand({
   usage: 'stack history [OPTIONS] [STACK]',
@@ -37,13 +44,33 @@ export const command = defineCommand({
       throw nothingFound(stack);
     }
     const isCut = stdout.isTTY && !flags['no-trunc'] && flags.format === undefined;
-    const room = Math.max(stdout.columns ?? 0, 80) - OTHER_COLUMNS;
     const rows = releases.map((release) => ({
       ...release,
       Created: ago(release.CreatedAt, now()),
-      Changes: isCut ? truncateText(release.Changes, room) : release.Changes,
+      ShortCommit: commitText(release),
     }));
-    printList(stdout, COLUMNS, { format: flags.format, quiet: false }, rows);
+    const shown = isCut ? fitting(rows, Math.max(stdout.columns ?? 0, 80)) : { table: ALL, rows };
+    const columns = { headers: HEADERS, table: shown.table, quiet: 'Release' };
+    printList(stdout, columns, { format: flags.format, quiet: false }, shown.rows);
     return 0;
   },
 });
+
+/** The last column gets the room that is left. A narrow terminal has one column for the cause and the changes. */
+function fitting<R extends Row>(whole: readonly R[], width: number) {
+  const short = whole.map((row) => ({ ...row, Author: truncateText(String(row.Author), LEAST_ROOM) }));
+  const roomBeside = (columns: readonly Column[]) =>
+    columns.slice(0, -1).reduce((room, name) => {
+      const longest = Math.max(HEADERS[name].length, ...short.map((row) => String(row[name]).length));
+      return room - Math.max(TABLE.least, longest + TABLE.gap);
+    }, width);
+  const filled = ALL.filter((name) => name !== 'ShortCommit' || short.some((row) => row[name] !== ''));
+  const hasCause = roomBeside(filled) >= LEAST_ROOM;
+  const table = filled.filter((name) => hasCause || name !== 'Cause');
+  const room = Math.max(HEADERS.Changes.length, roomBeside(table));
+  const rows = short.map((row) => {
+    const text = hasCause || row.Cause === 'deploy' ? row.Changes : row.Cause;
+    return { ...row, Changes: truncateText(String(text), room) };
+  });
+  return { table, rows };
+}

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
-import { originWarnings, readOrigin, repositoryName } from './origin.ts';
+import { originWarnings, readCommit, readOrigin, repositoryName } from './origin.ts';
 
 it('names a repository alike in each form of its address, and never by its login', () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/);
@@ -59,4 +59,20 @@ it.each([
     warnings.map((text) => expect.stringMatching(text)),
   );
   expect([originWarnings('docker', now, [now, before]), originWarnings('docker', now, [])]).toEqual([[], []]);
+});
+
+it('names the commit of a folder, and says if a tracked file differs', async () => {
+  const top = mkdtempSync(join(tmpdir(), 'skt-origin-'));
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  const git = (line: string) => String(execFileSync('git', ['-C', top, ...line.split(' ')])).trim();
+  git('init -q');
+  expect(await readCommit(process, top)).toEqual({});
+  writeFileSync(join(top, 'tracked'), '1');
+  git('add tracked');
+  git('-c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm first');
+  writeFileSync(join(top, '.env'), '');
+  const commit = { 'skein.stack.commit': git('rev-parse HEAD') };
+  expect(await readCommit(process, top)).toEqual(commit);
+  writeFileSync(join(top, 'tracked'), '2');
+  expect(await readCommit(process, top)).toEqual({ ...commit, 'skein.stack.modified': 'true' });
 });

@@ -1,24 +1,43 @@
 // Tells projects apart that give their stacks the same name, such as two whose files lie in a folder named docker.
 import { execFile } from 'node:child_process';
-import { RELEASE_FOLDER_LABEL, RELEASE_REPOSITORY_LABEL } from '../../shared/api/stack_history.ts';
+import {
+  RELEASE_COMMIT_LABEL,
+  RELEASE_FOLDER_LABEL,
+  RELEASE_MODIFIED_LABEL,
+  RELEASE_REPOSITORY_LABEL,
+} from '../../shared/api/stack_history.ts';
 import type { Context } from '../context.ts';
 import { printable } from '../format/cells.ts';
 import type { Labels } from './model.ts';
 
-/** git answers from two small files. */
+/** git answers from small files and its index. */
 const GIT_LIMIT_MS = 2_000;
 
+/** Empty if git fails. */
+function git({ env }: Pick<Context, 'env'>, cwd: string, ...words: readonly string[]): Promise<string> {
+  return new Promise((resolve) => {
+    execFile('git', words, { cwd, env, timeout: GIT_LIMIT_MS }, (error, text) =>
+      resolve(error === null ? text.trim() : ''),
+    );
+  });
+}
+
+/** The labels that name the commit of a release. Files that git does not track, such as `.env`, do not count. */
+export async function readCommit(context: Pick<Context, 'env'>, folder: string): Promise<Labels> {
+  const [commit, changes] = await Promise.all([
+    git(context, folder, 'rev-parse', '--verify', 'HEAD'),
+    git(context, folder, '--no-optional-locks', 'status', '--porcelain', '--untracked-files=no'),
+  ]);
+  return commit === ''
+    ? {}
+    : { [RELEASE_COMMIT_LABEL]: commit, ...(changes !== '' && { [RELEASE_MODIFIED_LABEL]: 'true' }) };
+}
+
 /** The labels that say in a release where it came from. */
-export async function readOrigin({ env }: Pick<Context, 'env'>, folder: string): Promise<Labels> {
-  const git = (...words: readonly string[]) =>
-    new Promise<string>((resolve) => {
-      execFile('git', words, { cwd: folder, env, timeout: GIT_LIMIT_MS }, (error, text) =>
-        resolve(error === null ? text.trim() : ''),
-      );
-    });
+export async function readOrigin(context: Pick<Context, 'env'>, folder: string): Promise<Labels> {
   const [url, prefix] = await Promise.all([
-    git('remote', 'get-url', 'origin'),
-    git('rev-parse', '--show-prefix'),
+    git(context, folder, 'remote', 'get-url', 'origin'),
+    git(context, folder, 'rev-parse', '--show-prefix'),
   ]);
   const repository = repositoryName(url);
   return {

@@ -22,6 +22,26 @@ export function ofStack(stack: string, more: Filters = {}): { readonly filters: 
   return { filters: { ...more, label: [...(more['label'] ?? []), `${STACK_LABEL}=${stack}`] } };
 }
 
+export function stackPath(stack: string): string {
+  return `/skein/stacks/${encodeURIComponent(stack)}`;
+}
+
+/** For `catch` on a call at `stackPath`: a daemon or a leader before 1.2.0 gives undefined. */
+export function unlessOlder(error: unknown): undefined {
+  return accepting(404, 501)(error);
+}
+
+/** The leader drives a rollout, and any manager may come to lead. */
+export function requireRollouts(nodes: readonly SwarmNode[]): void {
+  const earlier = nodes.find((node) => node.Spec.Role === 'manager' && !hasFeature(node, 'operations'));
+  if (earlier !== undefined) {
+    const name = earlier.Description?.Hostname ?? earlier.ID;
+    throw new CliError(
+      `this command needs skein 1.2.0 on every manager: upgrade ${name} first, or use the command of 1.1.0`,
+    );
+  }
+}
+
 /** Without one-off commands, which belong to no release. */
 export async function stackServices(
   api: Client,
@@ -47,7 +67,7 @@ export function nothingFound(stack: string): CliError {
   return new CliError(`nothing found in stack: ${stack}`);
 }
 
-/** The configs come first. If a release is made after them, the number of the next one is taken, and the deploy begins again. */
+/** The configs come first. If a release is made after them, the leader refuses the plan, and the deploy begins again. */
 export async function readCluster(api: Client, stack: string): Promise<ClusterState> {
   const config = await api.get<readonly DataObject[]>('/configs', ofStack(stack));
   const nodes = await api.get<readonly SwarmNode[]>('/nodes');

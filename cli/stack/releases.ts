@@ -1,34 +1,29 @@
-// The releases of a stack. Each is a config whose data has the specs, as JSON in gzip. Secrets are in it only by name.
+// The releases of a stack. A config stands beside each, with the specs as JSON in gzip. Secrets are in it only by name.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import {
+  RELEASE_AUTHOR_LABEL,
   RELEASE_CAUSE_LABEL,
   RELEASE_CHANGES_LABEL,
-  RELEASE_IMAGES_LABEL,
+  RELEASE_COMMIT_LABEL,
   RELEASE_LABEL,
+  RELEASE_MODIFIED_LABEL,
   RELEASE_STATE_LABEL,
   RELEASE_STATES,
   type ReleaseSummary,
 } from '../../shared/api/stack_history.ts';
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
-import { truncateText } from '../../shared/formats/units.ts';
 import type { Client } from '../client/client.ts';
-import type { DataObject } from '../client/types.ts';
+import type { DataObject, ServiceSpec } from '../client/types.ts';
 import { CliError } from '../errors.ts';
 import { ownImages } from './images.ts';
-import { IMAGE_ID_LABEL, isStopped, type Labels, STACK_LABEL, type StackSpecs, without } from './model.ts';
-import { ofStack } from './read_cluster.ts';
+import { IMAGE_ID_LABEL, isStopped, type StackSpecs, without } from './model.ts';
+import { ofStack, stackPath, unlessOlder } from './read_cluster.ts';
 
-const MAX_CHANGES_LENGTH = 1_000;
 const MAX_SPECS_BYTES = 256 * 1024 * 1024;
 
 export interface Release extends ReleaseSummary {
   readonly config: DataObject;
 }
-
-export type NewRelease = Omit<ReleaseSummary, 'ID' | 'CreatedAt'> & {
-  /** From `readOrigin`. */
-  readonly origin?: Labels | undefined;
-};
 
 /** Newest first. */
 export function releasesAmong(configs: readonly DataObject[]): readonly Release[] {
@@ -42,6 +37,10 @@ export function releasesAmong(configs: readonly DataObject[]): readonly Release[
         State: RELEASE_STATES.find((state) => state === labels[RELEASE_STATE_LABEL]) ?? 'interrupted',
         Cause: labels[RELEASE_CAUSE_LABEL] ?? '',
         Changes: labels[RELEASE_CHANGES_LABEL] ?? '',
+        Author: labels[RELEASE_AUTHOR_LABEL] ?? '',
+        Commit: labels[RELEASE_COMMIT_LABEL] ?? '',
+        Modified: labels[RELEASE_MODIFIED_LABEL] === 'true',
+        OperationID: '',
         config,
       };
     })
@@ -55,41 +54,26 @@ export async function readReleases(api: Client, stack: string): Promise<readonly
 
 /** Without the specs, whose environment may have passwords. */
 export async function readHistory(api: Client, stack: string): Promise<readonly ReleaseSummary[]> {
-  return (await readReleases(api, stack)).map(({ config: _, ...summary }) => summary);
+  const listed = await api.get<readonly ReleaseSummary[]>(`${stackPath(stack)}/releases`).catch(unlessOlder);
+  return listed ?? (await readReleases(api, stack)).map(({ config: _, ...summary }) => summary);
 }
 
-/** A rollback returns to such a release. */
-export function isGood({ State }: Release): boolean {
-  return State === 'deployed' || State === 'detached' || State === 'found';
-}
-
-export function releaseConfig(
-  stack: string,
-  release: NewRelease,
-  { services, networks }: StackSpecs,
-): DataObject['Spec'] {
+/** In base64. */
+export function packedSpecs({ services, networks }: StackSpecs): string {
   // A rollback must not stop a service that was stopped at the time.
   const specs = services.map((spec) =>
     isStopped(spec) ? { ...spec, Labels: without(spec.Labels, STOPPED_LABEL) } : spec,
   );
-  const images = services.flatMap((spec) =>
+  return gzipSync(JSON.stringify({ services: specs, networks })).toString('base64');
+}
+
+/** The images that no registry has, each behind the name of its service. */
+export function imageLines(services: readonly ServiceSpec[]): readonly string[] {
+  return services.flatMap((spec) =>
     ownImages(spec)
       .concat(spec.Labels?.[IMAGE_ID_LABEL] ?? [])
       .map((image) => `${spec.Name} ${image}`),
   );
-  return {
-    Name: `${stack}.release.${release.Release}`,
-    Labels: {
-      ...release.origin,
-      ...(images.length > 0 && { [RELEASE_IMAGES_LABEL]: images.join('\n') }),
-      [STACK_LABEL]: stack,
-      [RELEASE_LABEL]: String(release.Release),
-      [RELEASE_STATE_LABEL]: release.State,
-      [RELEASE_CAUSE_LABEL]: release.Cause,
-      [RELEASE_CHANGES_LABEL]: truncateText(release.Changes, MAX_CHANGES_LENGTH),
-    },
-    Data: gzipSync(JSON.stringify({ services: specs, networks })).toString('base64'),
-  };
 }
 
 export function specsOf({ config: { Spec } }: Release): StackSpecs {

@@ -13,6 +13,7 @@ import { PROJECT_FLAGS } from './compose/flags.ts';
 import { stackName } from './daily/target.ts';
 import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL, volumeLabels } from './model.ts';
 import { usersOutside } from './network_users.ts';
+import { ownImagePaths } from './plan/old_releases.ts';
 import {
   accepting,
   callEach,
@@ -20,16 +21,18 @@ import {
   ofStack,
   removeUnlessUsed,
   servicesAndOneOffs,
+  stackPath,
   stackServices,
+  unlessOlder,
 } from './read_cluster.ts';
 import { type Release, readReleases, specsOf } from './releases.ts';
-import { awaitTaskEnds } from './rollout/apply.ts';
-import { awaitTurn, Lease, rest } from './rollout/lease.ts';
-import { ownImagePaths } from './rollout/tidy.ts';
+import { awaitTaskEnds, awaitTurn, rest } from './waits.ts';
 
 /** A node frees networks and volumes a moment after their tasks have ended. */
 const RELEASE_WAIT = { limitMs: 10_000, everyMs: 100 };
 const TURN_WAIT_MS = 15 * 60_000;
+/** The leader keeps deploys away for ten seconds after each call. */
+const RENEW_MS = 3_000;
 
 type Volume = Pick<DataCopy, 'Name' | 'NodeID' | 'Hostname'>;
 
@@ -85,26 +88,19 @@ async function remove(
   isDetached: boolean,
 ): Promise<void> {
   const { api, stdout, stderr } = context;
-  await awaitTurn(context, stack, TURN_WAIT_MS);
+  await beginRemoval(context, stack);
   const releases = await readReleases(api, stack);
-  const [last] = releases;
-  const record = { Release: (last?.Release ?? 0) + 1, Cause: 'rm', Changes: '' };
-  const lease =
-    last && last.State !== 'deploying'
-      ? await Lease.take(context, stack, record, { services: [], networks: [] })
-      : undefined;
-  if (last !== undefined && lease === undefined) {
-    throw new CliError(`another command has begun to change ${stack}: try again when it has ended`);
-  }
+  const removed = new AbortController();
+  const renewals = renewRemoval(context, stack, removed.signal);
   try {
     const services = await servicesAndOneOffs(api, stack);
     await noteExternalVolumes(context, stack, services);
-    const objects = await otherObjects(context, stack, releases, lease?.id);
+    const objects = await otherObjects(context, stack, releases);
     for (const { Name, NodeID, Hostname } of volumes ?? []) {
       const query = new URLSearchParams({ node: NodeID, stack, name: Name });
       objects.set(`/skein/volumes/of-stack?${query}`, `volume ${Name} on ${Hostname}`);
     }
-    if (services.length + objects.size === 0) {
+    if (services.length + objects.size + releases.length === 0) {
       stderr.write(`${nothingFound(stack).message}\n`);
     }
     await callEach(services, ({ ID, Spec }) => {
@@ -115,10 +111,12 @@ async function remove(
       await awaitTaskEnds(context, stack, () => true);
     }
     await forEach([...objects.keys()], async (path) => {
-      await lease?.confirm();
       stdout.write(`Removing ${objects.get(path)}\n`);
       await removeWhenFree(context, path);
     });
+    removed.abort();
+    await renewals;
+    await removeReleases(context, stack, releases);
     await removeUnlessUsed(api, releases.flatMap((one) => specsOf(one).services).flatMap(ownImagePaths));
     const deleted = new Set(volumes?.map(({ Name }) => Name));
     const kept = services
@@ -128,7 +126,41 @@ async function remove(
       stdout.write(`Keeping the data of ${name}\n`);
     }
   } finally {
-    await lease?.end(undefined).catch(accepting(404));
+    removed.abort();
+  }
+}
+
+/** Cancels an open rollout, so that nothing comes back. Only a deploy by the command of 1.1.0 must end first. */
+async function beginRemoval(context: Context, stack: string): Promise<void> {
+  const isBegun = await announceRemoval(context.api, stack).then(() => true, accepting(404, 409, 501));
+  if (!isBegun) {
+    await awaitTurn(context, stack, TURN_WAIT_MS);
+    await announceRemoval(context.api, stack).catch(unlessOlder);
+  }
+}
+
+function announceRemoval(api: Client, stack: string): Promise<unknown> {
+  return api.delete(stackPath(stack), { query: { underWay: true } });
+}
+
+async function renewRemoval({ api, sleep }: Context, stack: string, ended: AbortSignal): Promise<void> {
+  await sleep(RENEW_MS, ended);
+  while (!ended.aborted) {
+    // The removal's own calls meet the same trouble, and report it.
+    await announceRemoval(api, stack).catch(() => undefined);
+    await sleep(RENEW_MS, ended);
+  }
+}
+
+/** They go last, because a second try needs them to find the stack's networks and images. */
+async function removeReleases(context: Context, stack: string, releases: readonly Release[]): Promise<void> {
+  const { api, stdout } = context;
+  if (releases.length === 0) {
+    return;
+  }
+  stdout.write(releases.map(({ config }) => `Removing config ${config.Spec.Name}\n`).join(''));
+  if (!(await api.delete(stackPath(stack)).then(() => true, unlessOlder))) {
+    await callEach(releases, ({ ID }) => api.delete(`/configs/${ID}`).catch(accepting(404)));
   }
 }
 
@@ -158,7 +190,6 @@ async function otherObjects(
   { api, stdout }: Context,
   stack: string,
   releases: readonly Release[],
-  lockId: string | undefined,
 ): Promise<Map<string, string>> {
   const objects = new Map<string, string>();
   const networks = await networksOf(api, stack, releases);
@@ -175,7 +206,9 @@ async function otherObjects(
       objects.set(`/${kind}s/${ID}`, `${kind} ${Spec.Name}`);
     }
   }
-  objects.delete(`/configs/${lockId}`);
+  for (const { ID } of releases) {
+    objects.delete(`/configs/${ID}`);
+  }
   return objects;
 }
 

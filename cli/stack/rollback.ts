@@ -1,5 +1,6 @@
 // skein stack rollback: deploys the specs of an earlier release again.
 import { FILES_DATA_LABEL, FILES_ONCE_LABEL } from '../../shared/api/shipped_files.ts';
+import { isGood, RELEASE_COMMIT_LABEL, RELEASE_MODIFIED_LABEL } from '../../shared/api/stack_history.ts';
 import type { Client } from '../client/client.ts';
 import type { Mount, ServiceSpec } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -23,8 +24,8 @@ import { imageText } from './plan/difference.ts';
 import { laterDataWarnings, mergedArchive } from './plan/files.ts';
 import { withoutOpenWaits } from './plan/spared_jobs.ts';
 import { accepting } from './read_cluster.ts';
-import { isGood, type Release, releasesAmong, specsOf } from './releases.ts';
-import { ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
+import { type Release, releasesAmong, specsOf } from './releases.ts';
+import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 
 const DATA_STAYS = 'data stays as it is: a rollback undoes no migration and restores no volume';
 
@@ -44,46 +45,55 @@ export const command = defineCommand({
   args: { min: 0, max: 1 },
   async run(context, { flags, args: [name] }) {
     const stack = await stackName(context, flags, name, 'warn');
-    return rollOut(context, stack, flags, async (cluster) => {
-      const release = choose(cluster, flags.to);
-      const specs = specsOf(release);
-      // An old migration may fail on newer data, or drop what it does not know.
-      const jobs = flags['run-jobs']
-        ? []
-        : specs.services.filter((spec) => isJob(spec) && !isScheduled(spec));
-      const spared = new Set(jobs.map(({ Name }) => Name));
-      const running = new Map(cluster.services.map(({ Spec }) => [imageText(Spec), Spec]));
-      const services: ServiceSpec[] = [];
-      for (const spec of specs.services) {
-        const isSettled =
-          spared.has(spec.Name) ||
-          (running.has(imageText(spec)) && isBuiltImage(spec.TaskTemplate.ContainerSpec.Image));
-        const pinned = isSettled ? spec : await withSameImage(context.api, spec);
-        services.push(withPresentData(pinned, cluster));
-      }
-      const warnings = [
-        DATA_STAYS,
-        ...laterDataWarnings(specs.services, services),
-        ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
-      ];
-      const wanted = {
-        services,
-        networks: specs.networks,
-        payloads: [],
-        archives: [],
-        warnings,
-        problems: [],
-      };
-      return {
-        wanted: withoutOpenWaits(wanted, spared, cluster),
-        cause: `rollback to ${release.Release}`,
-        rollbackTo: release.Release,
-        prune: true,
-        spared,
-      };
-    });
+    return rollOut(context, stack, flags, (cluster) =>
+      rollbackGoal(context.api, cluster, flags.to, flags['run-jobs']),
+    );
   },
 });
+
+/** @param to undefined: the last good release before the newest one */
+export async function rollbackGoal(
+  api: Client,
+  cluster: ClusterState,
+  to: number | undefined,
+  runsJobs: boolean,
+): Promise<Goal> {
+  const release = choose(cluster, to);
+  const specs = specsOf(release);
+  // An old migration may fail on newer data, or drop what it does not know.
+  const jobs = runsJobs ? [] : specs.services.filter((spec) => isJob(spec) && !isScheduled(spec));
+  const spared = new Set(jobs.map(({ Name }) => Name));
+  const running = new Map(cluster.services.map(({ Spec }) => [imageText(Spec), Spec]));
+  const services: ServiceSpec[] = [];
+  for (const spec of specs.services) {
+    const isSettled =
+      spared.has(spec.Name) ||
+      (running.has(imageText(spec)) && isBuiltImage(spec.TaskTemplate.ContainerSpec.Image));
+    const pinned = isSettled ? spec : await withSameImage(api, spec);
+    services.push(withPresentData(pinned, cluster));
+  }
+  const warnings = [
+    DATA_STAYS,
+    ...laterDataWarnings(specs.services, services),
+    ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
+  ];
+  const wanted = {
+    services,
+    networks: specs.networks,
+    payloads: [],
+    archives: [],
+    warnings,
+    problems: [],
+  };
+  return {
+    wanted: withoutOpenWaits(wanted, spared, cluster),
+    cause: `rollback to ${release.Release}`,
+    origin: { [RELEASE_COMMIT_LABEL]: release.Commit, [RELEASE_MODIFIED_LABEL]: String(release.Modified) },
+    rollbackTo: release.Release,
+    prune: true,
+    spared,
+  };
+}
 
 function choose({ stack, data }: ClusterState, number: number | undefined): Release {
   const releases = releasesAmong(data.config);

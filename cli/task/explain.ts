@@ -1,5 +1,5 @@
 // `service ps --explain`: asks the leader about each current task, and prints equal answers once.
-import { ApiError, type Client } from '../client/client.ts';
+import { hasCode, type Client } from '../client/client.ts';
 import type { TaskExplanation } from '../../shared/api/explain.ts';
 import type { Task } from '../client/types.ts';
 import type { Context } from '../context.ts';
@@ -60,7 +60,7 @@ async function explanationOf(api: Client, taskId: string): Promise<TaskExplanati
     return await api.get<TaskExplanation>(`/skein/tasks/${taskId}/explain`);
   } catch (error) {
     // A daemon without this call answers 404 too, but does not name the task.
-    if (error instanceof ApiError && error.status === 404 && error.message.includes(`task ${taskId}`)) {
+    if (hasCode(error, 'not-found', (text) => text.includes(`task ${taskId}`))) {
       return undefined;
     }
     throw error;

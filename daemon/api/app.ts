@@ -6,6 +6,7 @@ import fastify, {
   type FastifyReply,
   type FastifyRequest,
 } from 'fastify';
+import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
@@ -165,7 +166,10 @@ async function sendError(
         'a request failed',
       );
     }
-    return reply.code(httpStatus(error)).send({ message: error.message });
+    return reply
+      .code(httpStatus(error))
+      .header(ERROR_CODE_HEADER, error.code)
+      .send({ message: error.message });
   }
   // fastify's own refusals (body too large, bad content length) carry a status; anything else is a defect.
   const status = error.statusCode ?? 500;
@@ -203,5 +207,5 @@ function notFound(request: FastifyRequest, reply: FastifyReply): FastifyReply {
     const message = `not implemented: ${request.method} ${path} is not supported`;
     return reply.code(501).send({ message });
   }
-  return reply.code(404).send({ message: 'page not found' });
+  return reply.code(404).header(ERROR_CODE_HEADER, 'page-not-found').send({ message: 'page not found' });
 }

@@ -1,4 +1,5 @@
 // Names the client of a request for the log: a local user, a certificate, or the client of a manager.
+import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
@@ -34,6 +35,25 @@ export function clientName({ socket, headers }: IncomingMessage): string {
   }
   const { uid, loginUid = uid } = user;
   return loginUid === uid ? `uid ${uid}` : `uid ${uid} (login uid ${loginUid})`;
+}
+
+/** Like `clientName`, for the records that people read. It names a local user, and behind sudo the one who has logged in. */
+export function authorName(request: IncomingMessage): string {
+  const isLocal = !isFromManager(request) && !(request.socket instanceof TLSSocket);
+  const user = isLocal ? peerUser(request.socket) : undefined;
+  return user === undefined ? clientName(request) : userName(user.loginUid ?? user.uid);
+}
+
+/** A user of a directory service is not in the file, and keeps the number. */
+function userName(uid: number): string {
+  try {
+    const entries = readFileSync('/etc/passwd', 'utf8')
+      .split('\n')
+      .map((line) => line.split(':'));
+    return printable(entries.find(([, , id]) => id === String(uid))?.[0] ?? `uid ${uid}`);
+  } catch {
+    return `uid ${uid}`;
+  }
 }
 
 /** The request's headers for another node, as a list of names and values. They name the client, whatever it claims. */

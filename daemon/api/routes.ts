@@ -36,6 +36,7 @@ import { overviewRoutes } from './swarm/overview.ts';
 import { configRoutes, secretRoutes } from './swarm/secrets.ts';
 import { portForwardRoutes } from './containers/port_forward.ts';
 import { serviceRoutes } from './swarm/services.ts';
+import { stackRoutes } from './stacks/stacks.ts';
 import { swarmRoutes } from './swarm/swarm.ts';
 import { type SystemBackend, systemRoutes } from './system/system.ts';
 import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
@@ -94,6 +95,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   clusterVolumeRoutes,
   dataMoveRoutes,
   operationRoutes,
+  stackRoutes,
   moveStepRoutes,
   containerRoutes,
   containerChangeRoutes,

@@ -16,6 +16,7 @@ import { NetworkCalls } from './calls/networks.ts';
 import { NodeCalls } from './calls/nodes.ts';
 import { OperationCalls } from './calls/operations.ts';
 import { ServiceCalls } from './calls/services.ts';
+import { StackCalls } from './calls/stacks.ts';
 import { TaskCalls } from './calls/tasks.ts';
 import { promote } from './calls/rollouts.ts';
 
@@ -50,6 +51,11 @@ export class ControlApi implements ControlService, DataCatalogService {
   readonly listOperations: Call<'listOperations'>;
   readonly getOperation: Call<'getOperation'>;
   readonly cancelOperation: Call<'cancelOperation'>;
+  readonly listStacks: Call<'listStacks'>;
+  readonly getStack: Call<'getStack'>;
+  readonly submitRollout: Call<'submitRollout'>;
+  readonly getRollout: Call<'getRollout'>;
+  readonly removeStack: Call<'removeStack'>;
   readonly streamTasks: Call<'streamTasks'>;
   readonly tryCreateService: Call<'tryCreateService'>;
   readonly tryUpdateService: Call<'tryUpdateService'>;
@@ -130,6 +136,13 @@ export class ControlApi implements ControlService, DataCatalogService {
     this.getOperation = (request, context) => operations.get(request, context);
     this.cancelOperation = (request, context) => operations.cancel(request, context);
 
+    const stacks = new StackCalls(runner, dependencies.progress);
+    this.listStacks = (context) => stacks.list(context);
+    this.getStack = (request, context) => stacks.get(request, context);
+    this.submitRollout = (request, context) => stacks.submit(request, context);
+    this.getRollout = (request, context) => stacks.getRollout(request, context);
+    this.removeStack = (request, context) => stacks.remove(request, context);
+
     const tasks = new TaskCalls(runner, dependencies.volumes, advisor);
     this.streamTasks = (request, context) => tasks.stream(request, context);
     this.listTasks = (request, context) => tasks.list(request, context);
@@ -150,7 +163,7 @@ export class ControlApi implements ControlService, DataCatalogService {
     this.updateSecret = (request, context) => secrets.update(request, context);
     this.removeSecret = (request, context) => secrets.remove(request, context);
 
-    const configs = new DataCalls(runner, CONFIGS);
+    const configs = new DataCalls(runner, CONFIGS, (view, config) => stacks.guardConfig(view, config));
     this.listConfigs = async (request, context) => configs.list(request, context);
     this.getConfig = (request, context) => configs.get(request, context);
     this.createConfig = (request, context) => configs.create(request, context);

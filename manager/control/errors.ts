@@ -60,6 +60,29 @@ export function outOfSequence(noun: string, id: Id): SkeinError {
   return new SkeinError('conflict', 'out-of-sequence', 'update out of sequence', { data: { noun, id } });
 }
 
+/** `stack-changed` (409): another command has changed the stack since the plan was made, or still does. Plan again. */
+export function stackChanged(stack: string): SkeinError {
+  return new SkeinError('conflict', 'stack-changed', `another command changes stack ${stack}: try again`);
+}
+
+/** Makes a change that checks before it writes. @returns the reason if it is refused for good */
+export function refusalOf(change: () => void): SkeinError | undefined {
+  try {
+    change();
+    return undefined;
+  } catch (error) {
+    if (error instanceof SkeinError && !error.retryable) {
+      return error;
+    }
+    throw error;
+  }
+}
+
+/** Like `refusalOf`. @returns true if the change was made */
+export function unlessRefused(change: () => void): boolean {
+  return refusalOf(change) === undefined;
+}
+
 /** `list-too-long`: the caller asks for the list in slices instead. */
 export function listTooLong(most: number): SkeinError {
   return new SkeinError(

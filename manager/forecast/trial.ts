@@ -2,15 +2,18 @@
 import type { Sliced } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, UpdateOrder } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { PASSING_WAIT, type Task } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Forecast } from '../../shared/protocol/advice.ts';
 import { tieOf } from '../homes/claims.ts';
 import { isUnassigned } from '../orchestrator/plan/instance.ts';
 import { newTask } from '../orchestrator/plan/new_task.ts';
-import type { DataSources } from '../scheduler/data_placement.ts';
+import type { DataSources, Wait } from '../scheduler/data_placement.ts';
 import { TASKS_PER_PASS } from '../scheduler/waiting.ts';
 import { hostnameOf, verdicts, weigh } from '../scheduler/explanation.ts';
-import { demandOf } from '../scheduler/group.ts';
+import { filtersFor, refusal } from '../scheduler/filters.ts';
+import { type Demand, demandOf } from '../scheduler/group.ts';
+import type { NodeEntry } from '../scheduler/node_entry.ts';
 import { blockerOf, confirmNode, placeGroup } from '../scheduler/placement.ts';
 
 /** An old task may become the only obstacle to its successor after others have moved. So waiting tasks get further passes. */
@@ -33,7 +36,7 @@ export class Trial {
   private readonly counts = new Map<Id, { before: number; stopped: number; started: number }>();
   private readonly waiting: Place[] = [];
   private readonly stopped = new Set<Id>();
-  private obstacle = '';
+  private obstacle: Wait = { explanation: '' };
 
   /** @param sources with a copy of the bookings */
   constructor(service: Service, sources: DataSources, now: number) {
@@ -77,7 +80,7 @@ export class Trial {
         ? Array.from(tasks.keys(), (task) => confirmNode(resources, task))
         : [placeGroup(resources, [...tasks.keys()], this.now, this.sources, this.service)];
     for (const { assignments, unplaced } of plans) {
-      this.obstacle = this.waiting.length === 0 ? (unplaced[0]?.explanation ?? this.obstacle) : this.obstacle;
+      this.obstacle = this.waiting.length === 0 ? (unplaced[0] ?? this.obstacle) : this.obstacle;
       for (const { task, nodeId } of assignments) {
         this.count(nodeId, 'started');
         tasks.delete(task);
@@ -150,7 +153,12 @@ export class Trial {
     return {
       nodes,
       waiting: this.waiting.length,
-      obstacle: this.obstacle,
+      obstacle: this.obstacle.explanation,
+      obstacleKind: kindOf(
+        this.obstacle,
+        demand,
+        weighed.map(({ entry }) => entry),
+      ),
       refusals,
       omittedRefusals: weighed.length - refusals.length,
     };
@@ -176,4 +184,17 @@ export class Trial {
     const spec = service.spec.endpoint;
     return spec === undefined ? task : { ...task, endpoint: { spec, ports: spec.ports, virtualIps: [] } };
   }
+}
+
+function kindOf(
+  { code }: Wait,
+  demand: Demand,
+  entries: readonly NodeEntry[],
+): NonNullable<Forecast['obstacleKind']> {
+  if (code === PASSING_WAIT || code === WAITS_FOR_DATA) {
+    return code === PASSING_WAIT ? 'passing' : 'data';
+  }
+  const filters = filtersFor(demand);
+  const reasons = new Set(entries.map((entry) => refusal(filters, demand, entry)?.name));
+  return reasons.has('resources') || reasons.has('host-port') ? 'no-room' : 'no-node';
 }

@@ -15,6 +15,7 @@ const NOTHING: Shown = { parts: [], count: 0 };
 export class OperationProgress {
   private readonly shown = new Map<Id, Shown>();
   private readonly followed = new Map<Id, number>();
+  private readonly awaited = new Map<Id, number>();
   private readonly listeners = new Set<(id: Id) => void>();
 
   get(id: Id): Shown {
@@ -47,7 +48,18 @@ export class OperationProgress {
     return this.followed.get(id);
   }
 
+  /** @param at of the monotonic clock */
+  noteWaiter(id: Id, at: number): void {
+    this.awaited.set(id, at);
+  }
+
+  /** When a client last said that it needs the operation's claim. */
+  awaitedAt(id: Id): number | undefined {
+    return this.awaited.get(id);
+  }
+
   forget(id: Id): void {
+    this.awaited.delete(id);
     this.shown.delete(id);
     this.followed.delete(id);
   }
@@ -55,5 +67,6 @@ export class OperationProgress {
   clear(): void {
     this.shown.clear();
     this.followed.clear();
+    this.awaited.clear();
   }
 }

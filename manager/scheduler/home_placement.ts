@@ -11,7 +11,7 @@ import {
   reservationsOf,
 } from '../../shared/model/placement/resource_math.ts';
 import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { PASSING_WAIT, type Task } from '../../shared/model/task.ts';
 import { isFolder, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import { once } from '../../shared/once.ts';
 import { isSingle } from '../homes/claims.ts';
@@ -84,11 +84,15 @@ export class HomePlacement {
   find(task: Task, destination: Of<'home' | 'choice' | 'first'>): DataNode {
     const hold = moveHold(this.on.view, task);
     if (hold !== undefined) {
-      return { kind: 'waits', explanation: hold };
+      return { kind: 'waits', explanation: hold, code: PASSING_WAIT };
     }
     const isCertain = destination.data.some((one) => isSomewhere(one) && !one.isGuess);
     if (!isCertain && this.awaitsReports()) {
-      return { kind: 'waits', explanation: 'waiting until all nodes have reported their volumes' };
+      return {
+        kind: 'waits',
+        explanation: 'waiting until all nodes have reported their volumes',
+        code: PASSING_WAIT,
+      };
     }
     switch (destination.kind) {
       case 'home':
@@ -97,7 +101,7 @@ export class HomePlacement {
         return waitsForData(choiceText(this.on.view, task, destination.data));
       case 'first':
         return this.stackWaitMs() > 0
-          ? { kind: 'waits', explanation: '', retryInMs: this.stackWaitMs() }
+          ? { kind: 'waits', explanation: '', code: PASSING_WAIT, retryInMs: this.stackWaitMs() }
           : this.firstHome(task, destination);
     }
   }
@@ -111,7 +115,12 @@ export class HomePlacement {
       ...homes.map((home) => restoreWaitMs(view, places, home, storeNow ?? this.now)),
     );
     if (retryInMs > 0) {
-      return { kind: 'waits', explanation: 'waiting until all nodes have reported their volumes', retryInMs };
+      return {
+        kind: 'waits',
+        explanation: 'waiting until all nodes have reported their volumes',
+        code: PASSING_WAIT,
+        retryInMs,
+      };
     }
     const entry = resources.get(site.nodeId);
     if (entry === undefined) {
@@ -128,7 +137,11 @@ export class HomePlacement {
     // A `ready` task starts when the others have ended, so memory and processors are free by then. Ports are taken earlier.
     return task.desiredState === 'ready' && !entry.holdsAny(this.demand.hostPorts)
       ? { kind: 'home', entry }
-      : { kind: 'waits', explanation: `waiting until the task before it has ended on ${site.hostname}` };
+      : {
+          kind: 'waits',
+          explanation: `waiting until the task before it has ended on ${site.hostname}`,
+          code: PASSING_WAIT,
+        };
   }
 
   /** A folder may be on a node before skein has ever used it. */

@@ -8,7 +8,8 @@ import type { Startable } from '../../shared/lifecycle.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
-import { slotOf, type Task } from '../../shared/model/task.ts';
+import { PASSING_WAIT, slotOf, type Task } from '../../shared/model/task.ts';
+import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Random } from '../../shared/random.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../homes/destination.ts';
@@ -184,7 +185,12 @@ export class Scheduler implements Startable {
     }
     const held = this.order.hold(tasks, store.view, store.now());
     if (held !== undefined) {
-      const unplaced = tasks.map((task) => ({ task, explanation: held.reason, blockedBy: undefined }));
+      const unplaced = tasks.map((task) => ({
+        task,
+        explanation: held.reason,
+        code: PASSING_WAIT,
+        blockedBy: undefined,
+      }));
       if (held.untilMs !== undefined && unplaced[0] !== undefined) {
         this.noteUnplaced({ ...unplaced[0], retryInMs: held.untilMs - store.now() });
       }
@@ -361,7 +367,7 @@ function explainAll(on: HomeWriter, batch: readonly Explained[]): void {
           ...(code !== undefined && { errorCode: code }),
         },
       });
-      if (code !== undefined) {
+      if (code === WAITS_FOR_DATA) {
         adoptFound(on, stored);
       }
     }

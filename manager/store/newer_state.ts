@@ -25,7 +25,7 @@ export function hasMarks(view: ReadView): boolean {
 
 /** The newest feature that a further manager needs for this state. */
 export function neededFeature(view: ReadView): Feature | undefined {
-  if (view.count('operation') > 0) {
+  if (view.count('operation') + view.count('stack') + view.count('release') > 0) {
     return 'operations';
   }
   if (hasMarks(view)) {

@@ -7,6 +7,7 @@ import type { Node } from './node.ts';
 import type { Operation } from './operation.ts';
 import type { Config, Secret } from './secret.ts';
 import type { Service } from './service.ts';
+import type { Release, Stack } from './stack.ts';
 import type { Task } from './task.ts';
 import type { Volume } from './volumes/volume.ts';
 
@@ -22,6 +23,8 @@ export interface ModelObjects {
   readonly certificate: Certificate;
   readonly issuers: Issuers;
   readonly operation: Operation;
+  readonly stack: Stack;
+  readonly release: Release;
 }
 
 export type TableName = keyof ModelObjects;
@@ -39,4 +42,6 @@ export const TABLE_NAMES = [
   'certificate',
   'issuers',
   'operation',
+  'stack',
+  'release',
 ] as const satisfies readonly TableName[];

@@ -1,5 +1,6 @@
 // Long work that the leader drives, and that outlives its client and an election. docs/design/operations.md explains it.
 import type { Id, Meta } from './meta.ts';
+import type { Rollout } from './stack.ts';
 import type { BackupDetails, RestoreDetails } from './volumes/backup_work.ts';
 import type { MoveWork } from './volumes/data_move.ts';
 
@@ -34,6 +35,7 @@ export interface OperationBase {
 /** What a kind needs to go on after an election. */
 export type OperationDetails =
   | { readonly kind: 'move'; readonly move: MoveWork }
+  | { readonly kind: 'rollout'; readonly rollout: Rollout }
   | { readonly kind: 'backup'; readonly backup: BackupDetails }
   | { readonly kind: 'restore'; readonly restore: RestoreDetails };
 
@@ -62,6 +64,8 @@ export function phaseOf(details: OperationDetails): string {
   switch (details.kind) {
     case 'move':
       return details.move.phase;
+    case 'rollout':
+      return details.rollout.isUndoing ? 'undoing' : details.rollout.phase;
     case 'backup':
       return details.backup.phase;
     case 'restore':

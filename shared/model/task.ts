@@ -57,6 +57,9 @@ export const PAUSED_FOR_BACKUP = 'paused-for-backup';
 /** The `errorCode` of a task that runs, but not quite as its spec asks. The message says how. */
 export const RUNS_WITH_WARNING = 'runs-with-warning';
 
+/** The `errorCode` of a pending task whose wait ends by itself. */
+export const PASSING_WAIT = 'passing-wait';
+
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
 

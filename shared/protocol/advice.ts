@@ -28,6 +28,11 @@ export interface Forecast {
   readonly waiting: number;
   /** The error that they would have in `service ps`. */
   readonly obstacle: string;
+  /**
+   * `passing`: the wait ends by itself. `data`: they wait for their data. `no-room`: other tasks hold the resources or
+   * ports of a node. Absent if no task waits, and from a leader before 1.2.0.
+   */
+  readonly obstacleKind?: 'passing' | 'data' | 'no-room' | 'no-node';
   readonly refusals: readonly NodeVerdict[];
   readonly omittedRefusals: number;
   readonly notes: readonly string[];

@@ -5,6 +5,7 @@ import type { Network, NetworkSpec } from '../model/networks/network.ts';
 import type { Node, NodeCounts, NodeSpec } from '../model/node.ts';
 import type { Config, ConfigSpec, Secret, SecretSpec } from '../model/secret.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
+import type { Rollout } from '../model/stack.ts';
 import type { Rebalance } from '../model/service_progress.ts';
 import type { Task } from '../model/task.ts';
 import type { DryRun, TaskExplanation } from './advice.ts';
@@ -18,6 +19,13 @@ import type {
 } from './data.ts';
 import type { CancelOperationRequest, GetOperationRequest, OperationView } from './operations.ts';
 import type { CallContext } from './peer.ts';
+import type {
+  GetStackRequest,
+  RemoveStackRequest,
+  StackView,
+  SubmitRolloutRequest,
+  SubmittedRollout,
+} from './stacks.ts';
 import type { ListedTask } from './task_stream.ts';
 
 /**
@@ -147,6 +155,15 @@ export interface ControlService {
   getOperation(request: GetOperationRequest, context: CallContext): Promise<OperationView>;
   /** The operation ends soon after the answer. */
   cancelOperation(request: CancelOperationRequest, context: CallContext): Promise<void>;
+
+  listStacks(context: CallContext): Promise<readonly StackView[]>;
+  getStack(request: GetStackRequest, context: CallContext): Promise<StackView>;
+  /** Refused with `stack-changed` if another command was faster, or is still at work. */
+  submitRollout(request: SubmitRolloutRequest, context: CallContext): Promise<SubmittedRollout>;
+  /** @param request names its operation */
+  getRollout(request: Reference, context: CallContext): Promise<Rollout>;
+  /** Cancels the stack's open rollout, and removes its releases. */
+  removeStack(request: RemoveStackRequest, context: CallContext): Promise<void>;
 
   /** These two refuse what the real calls would, and store nothing. */
   tryCreateService(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun>;

@@ -50,6 +50,28 @@ const operationView = record({
   ),
   revision: values.text,
 });
+const stackView = record({
+  name: values.text,
+  operationId: values.text,
+  isBusy: fc.boolean(),
+  releases: list(model.objects.release),
+});
+const newRelease = record({
+  cause: values.text,
+  changes: values.text,
+  origin: model.releaseOrigin,
+  images: values.texts,
+  specs: values.bytes,
+  foundSpecs: values.bytes,
+  after: fc.nat(),
+  dropped: values.texts,
+});
+const submission = {
+  stack: values.text,
+  author: values.text,
+  wish: model.rolloutWish,
+  timeoutMs: values.count,
+};
 const dataCopy = record({
   name: values.text,
   nodeId: values.id,
@@ -153,6 +175,14 @@ const control: Cases<typeof controlMethods> = {
   listOperations: [nothing, list(operationView)],
   getOperation: [record({ ref: values.text, after: values.text }), operationView],
   cancelOperation: [record({ ref: values.text, author: values.text }), done],
+  listStacks: [nothing, list(stackView)],
+  getStack: [record({ name: values.text, isAwaited: fc.boolean() }), stackView],
+  submitRollout: [
+    fc.oneof(record(submission), record({ ...submission, release: newRelease })),
+    record({ operationId: values.id, release: fc.nat() }),
+  ],
+  getRollout: [reference, model.rollout],
+  removeStack: [record({ name: values.text, author: values.text, isUnderWay: fc.boolean() }), done],
   releaseData: [
     record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
     record({ notes: values.texts }),

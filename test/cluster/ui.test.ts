@@ -114,7 +114,18 @@ describe('the web page', () => {
     await visit('Stacks', 'History of shop');
     await page.getByRole('row', { name: /2.*deployed.*create idle/ }).waitFor();
     const [newest] = await (await answer).json();
-    expect(Object.keys(newest)).toEqual(['ID', 'Release', 'CreatedAt', 'State', 'Cause', 'Changes']);
+    expect(Object.keys(newest)).toEqual([
+      'ID',
+      'Release',
+      'CreatedAt',
+      'State',
+      'Cause',
+      'Changes',
+      'Author',
+      'Commit',
+      'Modified',
+      'OperationID',
+    ]);
     await skein('service rm shop_idle');
   });
 

@@ -17,8 +17,9 @@ export const CONTEXT: CallContext = { peer: { kind: 'local' }, signal: new Abort
 export class OperatedLoops extends Loops {
   private readonly common = { clock: this.clock, random: seededRandom(3), volumes: this.volumes };
   readonly advisor = new Advisor(this.common);
+  readonly progress = new OperationProgress();
   readonly api = new ControlApi({
-    progress: new OperationProgress(),
+    progress: this.progress,
     ...this.common,
     store: this.store,
     advisor: this.advisor,

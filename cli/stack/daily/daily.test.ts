@@ -9,7 +9,7 @@ import type { Service, ServiceSpec, Task } from '../../client/types.ts';
 import { type Asked, FakeDaemon, skein } from '../../test/fake_daemon.ts';
 import { dataNames, mountsOf, STACK_LABEL } from '../model.ts';
 import { makePlan } from '../plan/plan.ts';
-import { requestOf } from '../rollout/request.ts';
+import { requestOf } from '../plan/request.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
 import { LogOrder } from './log_order.ts';
 import { obstacleText } from './obstacle.ts';

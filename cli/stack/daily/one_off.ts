@@ -11,8 +11,8 @@ import type { ClusterState } from '../model.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Step } from '../plan/step.ts';
 import { callEach } from '../read_cluster.ts';
-import { bodyOf, createObjects } from '../rollout/apply.ts';
-import { requestOf } from '../rollout/request.ts';
+import { bodyOf, upload } from '../rollout/upload.ts';
+import { requestOf } from '../plan/request.ts';
 import { obstacleText } from './obstacle.ts';
 import { change, WAIT_LIMIT_MS } from './switch.ts';
 
@@ -74,7 +74,13 @@ async function create(
 ): Promise<Service> {
   const { api, stderr } = context;
   const { Name, TaskTemplate } = step.spec;
-  const ids = new Map(await createObjects({ context, cluster, plan: { ...plan, payloads: [] } }));
+  // A subnet that the managers choose must not take one that the file names.
+  for (const body of plan.networks.toSorted(
+    (a, b) => Number(!a.IPAM?.Config?.length) - Number(!b.IPAM?.Config?.length),
+  )) {
+    await api.post('/networks/create', { body });
+  }
+  const ids = new Map((await upload(context, { ...plan, payloads: [] }, cluster, new Map())).ids);
   const copies = new Map<string, string>();
   // They get names of their own, so that no deploy comes to rely on them.
   await callEach(plan.payloads.entries(), async ([index, payload]) => {

@@ -17,7 +17,7 @@ import {
   withMounts,
 } from '../model.ts';
 import { mergedArchive } from '../plan/files.ts';
-import { newestFirst } from '../plan/standing.ts';
+import { newestFirst } from '../plan/tasks.ts';
 import { asTemplate, defined } from '../specs/subject.ts';
 
 /** With `-run-` and the id, the 63 characters that a name may have, less three for the number of a secret. */

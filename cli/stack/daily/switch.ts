@@ -1,15 +1,15 @@
 // Stops, starts and restarts deployed services. None of that is a release, and none reads a compose file.
 import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { Client } from '../../client/client.ts';
+import { atNewestVersion } from '../../client/out_of_sequence.ts';
 import type { Service, ServiceSpec, SwarmNode } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { duration, toggle, type Values } from '../../flags/flag.ts';
 import { dependenciesOf, hasFeature, isJob, isStopped, SILENT, without } from '../model.ts';
-import { callEach } from '../read_cluster.ts';
-import { atNewestVersion, awaitTaskEnds } from '../rollout/apply.ts';
-import { awaitTurn } from '../rollout/lease.ts';
-import { Watch } from '../rollout/watch.ts';
+import { callEach, requireRollouts } from '../read_cluster.ts';
+import { judgeServices } from '../rollout/follow.ts';
+import { awaitTaskEnds, awaitTurn } from '../waits.ts';
 import { inWaves, withDependencies } from './order.ts';
 import { type Choice, chooseServices, findTarget, TARGET_FLAGS } from './target.ts';
 
@@ -33,6 +33,7 @@ export async function beginSwitch(
 ): Promise<{ readonly progress: Context; readonly choice: Choice; readonly isWhole: boolean }> {
   const target = await findTarget(context, call);
   await awaitTurn(context, target.stack, WAIT_LIMIT_MS);
+  requireRollouts(await context.api.get('/nodes'));
   return {
     progress: call.flags.quiet ? { ...context, stdout: SILENT } : context,
     choice: await chooseServices(context.api, target),
@@ -144,11 +145,8 @@ async function awaitServices(
   if (detach || services.length === 0) {
     return;
   }
-  const steps = services.map(
-    (stored) => ({ action: 'update', spec: stored.Spec, stored, changes: [] }) as const,
-  );
-  const timeoutMs = timeout / 1e6 || Infinity;
-  const { lines } = await new Watch(context, { stack, steps, lease: undefined, timeoutMs }).run();
+  const watched = services.map(({ Spec }) => ({ Name: Spec.Name, Changed: true }));
+  const { lines } = await judgeServices(context, stack, watched, timeout);
   if (lines.length > 0) {
     throw new CliError(lines.join('\n'));
   }

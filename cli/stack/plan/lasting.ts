@@ -23,7 +23,7 @@ import {
   without,
 } from '../model.ts';
 import { isEquivalent } from './difference.ts';
-import { newestFirst } from './standing.ts';
+import { newestFirst } from './tasks.ts';
 
 /** A container without a hostname has so much of its id. */
 const SHORT_ID_LENGTH = 12;

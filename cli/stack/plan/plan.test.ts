@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
 import type { Service, Task } from '../../client/types.ts';
 import { service, task } from '../../test/objects.ts';
-import { requestOf } from '../rollout/request.ts';
+import { requestOf } from './request.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
 import { handovers } from './handovers.ts';
 import { changesNothing, makePlan } from './plan.ts';
-import { hasFailed, standingOf } from './standing.ts';
 import { planJson, planLines, planSummary } from './text.ts';
 
 type Services = Readonly<Record<string, object>>;
@@ -161,28 +160,6 @@ const base = service('web');
 const web: Service = { ...base, Spec: { ...base.Spec, Mode: { Replicated: { Replicas: 1 } } } };
 const inState = (State: string, Err = ''): Task => ({ ...task(web, 1, 'running'), Status: { State, Err } });
 const crash = inState('failed', 'exit (1)');
-
-it.each([
-  ['has only just started', [inState('running')], 0, '', 'busy'],
-  ['has run for a while', [inState('running')], 3_000, '', 'done'],
-  ['runs again after a crash', [inState('running'), crash], 3_000, '', 'busy'],
-  ['crashes again and again', [crash, crash, crash], 0, '', 'failed'],
-  ['finds no node', [inState('pending', 'no suitable node')], 20_000, '', 'failed'],
-  ['is still updated', [inState('running')], 9_000, 'updating', 'busy'],
-  ['was rolled back by the managers', [inState('running')], 9_000, 'rollback_completed', 'failed'],
-])('judges a service that %s', (_, tasks, ms, State, state) => {
-  const now = { ...web, UpdateStatus: { State, StartedAt: 'now' } };
-  expect(
-    standingOf({
-      service: now,
-      stored: web,
-      tasks,
-      failures: tasks.filter(hasFailed),
-      ageMs: () => ms,
-      elapsedMs: ms,
-    }).state,
-  ).toBe(state);
-});
 
 it.each([
   ['keep', 'paused', [crash]],

@@ -3,7 +3,7 @@ import type { Service, ServiceSpec, Task } from '../../client/types.ts';
 import { isJob, isScheduled, isStopped } from '../model.ts';
 import { differences, isEquivalent, modeOf } from './difference.ts';
 import { hasSameTasks } from './lasting.ts';
-import { hasGivenUp, isDown } from './standing.ts';
+import { hasGivenUp, isDown } from './tasks.ts';
 import { chooseUpdate, type UpdateSettings, withUpdateSettings } from './updates.ts';
 
 /**

@@ -4,7 +4,7 @@ import type { Mount, Service, ServiceSpec, Task, UpdateConfig } from '../../clie
 import { dataMounts, HOME_TARGET, isJob, isScheduled, volumeLabels, WAIT_LABEL } from '../model.ts';
 import { isEquivalent } from './difference.ts';
 import { hasDomains } from './domains.ts';
-import { hasFailed } from './standing.ts';
+import { hasFailed } from './tasks.ts';
 
 /** What the managers do for a spec without settings. */
 const DOCKER_DEFAULTS = { Parallelism: 1, Monitor: 5e9, FailureAction: 'pause', Order: 'stop-first' };

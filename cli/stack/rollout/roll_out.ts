@@ -1,8 +1,10 @@
-// The course that `stack deploy` and `stack rollback` share: plan, ask, take the lock, send, wait, and record the result.
+// The course that `stack deploy` and `stack rollback` share: plan, ask, submit, and follow.
+import { isGood, RELEASE_FOLDER_LABEL } from '../../../shared/api/stack_history.ts';
+import type { SubmittedJson } from '../../../shared/api/stacks.ts';
 import type { DataList } from '../../client/cluster_data.ts';
 import type { Context, Output } from '../../context.ts';
 import { tellAddresses } from '../../domain/addresses.ts';
-import { CliError, EXIT_INTERRUPTED, UsageError } from '../../errors.ts';
+import { CliError, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { widthOf } from '../../format/cells.ts';
 import { readTyped } from '../../typed_line.ts';
@@ -10,20 +12,18 @@ import { type ClusterState, dependenciesOf, isJob, type Labels, SILENT, type Wan
 import { originWarnings } from '../origin.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
-import { handovers } from '../plan/handovers.ts';
-import { changesNothing, makePlan, namedServices, type Plan, type PlanOptions } from '../plan/plan.ts';
-import { dataLines, planJson, planLines, planSummary, remarkLines } from '../plan/text.ts';
-import { readCluster, withForeignData } from '../read_cluster.ts';
-import { isGood, type Release, releaseConfig, releasesAmong, specsOf } from '../releases.ts';
+import { withFileChanges } from '../plan/file_changes.ts';
+import { changesNothing, makePlan, type Plan, type PlanOptions } from '../plan/plan.ts';
+import { dataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
+import { tryPlan } from '../plan/trial.ts';
+import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
+import { type Release, releasesAmong, specsOf } from '../releases.ts';
+import { awaitTurn, checkInterrupt } from '../waits.ts';
 import { adviceAfter, type Setback } from './advice.ts';
-import { createObjects, finish, type Rollout, sendServices } from './apply.ts';
-import { withFileChanges } from './file_changes.ts';
-import { awaitTurn, checkInterrupt, Lease } from './lease.ts';
-import { tidy } from './tidy.ts';
-import { tryPlan } from './trial.ts';
-import { Watch } from './watch.ts';
+import { followRollout, judgeServices, type Outcome } from './follow.ts';
+import { submit } from './submit.ts';
 
-const DEFAULT_TIMEOUT_NS = 15 * 60e9;
+export const DEFAULT_TIMEOUT_NS = 15 * 60e9;
 /** How often other commands may come first. */
 const MAX_TURNS = 20;
 
@@ -33,11 +33,12 @@ export const ROLLOUT_FLAGS = {
   format: text('Print the plan as "json"'),
   quiet: toggle('Suppress progress output', 'q'),
   'remove-files': toggle('Allow the removal of many shipped files from a writable folder'),
+  'rollback-on-failure': toggle('If a service fails, return the whole stack to how it was'),
   timeout: duration('How long to wait for the services, 0 for no limit (default 15m)'),
   'with-registry-auth': toggle('Send registry authentication details to Swarm agents'),
   yes: toggle('Do not ask before the change', 'y'),
 };
-type Flags = Values<typeof ROLLOUT_FLAGS>;
+type RolloutFlags = Values<typeof ROLLOUT_FLAGS>;
 
 export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo'> {
   readonly wanted: WantedStack;
@@ -53,88 +54,87 @@ export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo
 export async function rollOut(
   context: Context,
   stack: string,
-  flags: Flags,
+  flags: RolloutFlags,
   aim: (cluster: ClusterState) => Promise<Goal>,
 ): Promise<number> {
   if (flags.format !== undefined && flags.format !== 'json') {
     throw new UsageError(`invalid --format "${flags.format}": a plan is printed as text, or as json`);
   }
   const progress = { ...context, stdout: progressOutput(context, flags) };
+  const timeoutNs = flags.timeout ?? DEFAULT_TIMEOUT_NS;
+  const takeTurn = () => awaitTurn(context, stack, timeoutNs / 1e6 || Infinity);
+  let awaitedId: string | undefined;
   for (let turn = 0; turn < MAX_TURNS; turn += 1) {
     const own = await readCluster(context.api, stack);
     const [last] = releasesAmong(own.data.config);
-    if (last?.State === 'deploying' && !flags['dry-run']) {
-      await awaitTurn(context, stack, timeoutOf(flags));
+    if (!flags['dry-run']) {
+      requireRollouts(own.nodes);
+    }
+    // A release that is still open after its turn waits at a canary, or has lost its command of 1.1.0.
+    if (last?.State === 'deploying' && last.ID !== awaitedId && !flags['dry-run']) {
+      await takeTurn();
+      awaitedId = last.ID;
       continue;
     }
     const goal = await aim(own);
     const cluster = await withForeignData(context.api, own, goal.wanted);
-    const plan = await checkedPlan(
-      context,
-      cluster,
-      { ...goal, build: flags['dry-run'] ? undefined : goal.build },
-      last,
-      flags['remove-files'],
-    );
+    const build = flags['dry-run'] ? undefined : goal.build;
+    const plan = await checkedPlan(context, cluster, { ...goal, build }, last, flags['remove-files']);
     await present(context, withOriginWarning(plan, goal, own), flags);
     if (flags['dry-run']) {
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
     }
+    const { rollbackTo, cause, origin = {} } = goal;
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
-      await awaitServices(progress, withoutLoneJobs(plan), flags, {
-        rollbackTo: goal.rollbackTo,
-        canGoBack: false,
-      });
+      if (!flags.detach) {
+        const outcome = await judgeServices(progress, stack, watchedIn(plan), timeoutNs);
+        checkOutcome(outcome, { stack, rollbackTo, canGoBack: false });
+      }
       await reportAddresses(progress, plan, flags);
       return 0;
     }
-    const number = (last?.Release ?? Math.min(1, own.services.length)) + 1;
-    const lease = await Lease.take(
-      context,
-      stack,
-      { Release: number, Cause: goal.cause, Changes: planSummary(plan), origin: goal.origin },
-      plan.release,
-    );
-    if (lease !== undefined) {
-      await carryOut(
-        { context: progress, plan, cluster, lease, withRegistryAuth: flags['with-registry-auth'] },
-        own,
-        flags,
-        goal,
-      );
-      await report(
-        progress,
-        plan,
-        `Release ${number} of ${stack} is ${flags.detach ? 'on its way' : 'ready'}.`,
-      );
-      await reportAddresses(progress, plan, flags);
+    const submitted = await submit(context, {
+      plan,
+      cluster,
+      own,
+      cause,
+      origin,
+      timeoutNs,
+      withRegistryAuth: flags['with-registry-auth'],
+      rollsBackOnFailure: flags['rollback-on-failure'],
+    });
+    if (submitted !== undefined) {
+      const canGoBack =
+        last === undefined ? own.services.length > 0 : releasesAmong(own.data.config).some(isGood);
+      await attend(progress, plan, submitted, flags, { stack, rollbackTo, canGoBack });
       return 0;
     }
+    await takeTurn();
   }
-  throw new CliError(
-    `cannot record a release of ${stack}: other commands keep changing it, or a config outside it is named ${stack}.release.N`,
-  );
+  throw new CliError(`cannot record a release of ${stack}: other commands keep changing it`);
 }
 
 function withOriginWarning(plan: Plan, { origin }: Goal, { data }: ClusterState): Plan {
   const releases = releasesAmong(data.config).map(({ config }) => config.Spec.Labels ?? {});
-  return origin === undefined || changesNothing(plan)
+  return origin?.[RELEASE_FOLDER_LABEL] === undefined || changesNothing(plan)
     ? plan
     : { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...plan.warnings] };
 }
 
 /** A job that still runs belongs to an earlier command. It matters only if a service waits for it. */
-function withoutLoneJobs(plan: Plan): Plan {
+function watchedIn(plan: Plan) {
   const names = new Set(plan.steps.map(({ spec }) => spec.Name));
   const awaited = new Set(
     plan.steps.flatMap(({ spec }) => dependenciesOf(spec, names)).map(({ name }) => name),
   );
-  return { ...plan, steps: plan.steps.filter(({ spec }) => !isJob(spec) || awaited.has(spec.Name)) };
+  return plan.steps
+    .filter(({ spec }) => !isJob(spec) || awaited.has(spec.Name))
+    .map(({ spec }) => ({ Name: spec.Name, Changed: false }));
 }
 
-async function checkedPlan(
-  { api }: Context,
+export async function checkedPlan(
+  { api }: Pick<Context, 'api'>,
   cluster: ClusterState,
   goal: Goal,
   last: Release | undefined,
@@ -152,7 +152,7 @@ async function checkedPlan(
 }
 
 /** @throws CliError if the plan cannot work, or the user says no */
-async function present(context: Context, plan: Plan, flags: Flags): Promise<void> {
+async function present(context: Context, plan: Plan, flags: RolloutFlags): Promise<void> {
   const { stdin, stdout, stderr } = context;
   const asks = stdin.isTTY && stderr.isTTY && !flags.yes && !flags['dry-run'] && !changesNothing(plan);
   if (flags.format === 'json') {
@@ -170,61 +170,41 @@ async function present(context: Context, plan: Plan, flags: Flags): Promise<void
   checkInterrupt(context);
 }
 
-/** @param own the cluster without objects of other stacks */
-async function carryOut(
-  rollout: Rollout,
-  own: ClusterState,
-  flags: Flags,
-  { rollbackTo }: Goal,
+type Ways = Pick<Setback, 'stack' | 'rollbackTo' | 'canGoBack'>;
+
+/** Follows the rollout, and tells its result. @throws CliError if it fails */
+async function attend(
+  context: Context,
+  plan: Plan,
+  { OperationID, Release }: SubmittedJson,
+  flags: RolloutFlags,
+  ways: Ways,
 ): Promise<void> {
-  const { context, plan, lease } = rollout;
-  const releases = releasesAmong(own.data.config);
-  const isTakeover = releases.length === 0 && own.services.length > 0;
-  let hasBegun = false;
-  try {
-    const ids = await createObjects(rollout);
-    hasBegun = true;
-    if (isTakeover) {
-      const specs = { services: namedServices(own).map(({ Spec }) => Spec), networks: [] };
-      const body = releaseConfig(
-        plan.stack,
-        { Release: 1, State: 'found', Cause: 'another program', Changes: '' },
-        specs,
-      );
-      await context.api.post('/configs/create', { body });
-    }
-    await sendServices(rollout, ids);
-    await tidy(context.api, own, plan.release.services);
-    const canGoBack = isTakeover || releases.some(isGood);
-    await awaitServices(context, plan, flags, { lease, rollbackTo, canGoBack });
-    await finish(rollout);
-  } catch (error) {
-    const state = error instanceof CliError && error.exitCode === EXIT_INTERRUPTED ? 'interrupted' : 'failed';
-    // If the daemon is out of reach, the next command finds the record silent.
-    await lease.end(hasBegun ? state : undefined).catch(() => undefined);
-    throw error;
+  const outcome = await followRollout(context, plan.stack, OperationID, flags.detach);
+  checkOutcome(outcome, ways);
+  const title = `Release ${Release} of ${plan.stack}`;
+  if (outcome.state === 'canary') {
+    await report(context, plan, `${title} waits at a canary.`);
+    const services = await stackServices(context.api, plan.stack);
+    const waiting = services
+      .filter(({ UpdateStatus }) => UpdateStatus?.AwaitsPromotion)
+      .map(({ Spec }) => Spec.Name);
+    print(
+      context.stdout,
+      waiting.map(
+        (name) =>
+          `Go on with \`skein service promote ${name}\`, or go back with \`skein service abort ${name}\`.`,
+      ),
+    );
+  } else {
+    await report(context, plan, `${title} is ${flags.detach ? 'on its way' : 'ready'}.`);
   }
-  await lease.end(flags.detach ? 'detached' : 'deployed');
+  await reportAddresses(context, plan, flags);
 }
 
-async function awaitServices(
-  context: Context,
-  { stack, steps, removedFirst }: Plan,
-  flags: Flags,
-  { lease, ...ways }: Pick<Setback, 'rollbackTo' | 'canGoBack'> & { readonly lease?: Lease },
-): Promise<void> {
-  if (flags.detach) {
-    return;
-  }
-  const { lines, isLate, isUndone } = await new Watch(context, {
-    stack,
-    steps,
-    lease,
-    timeoutMs: timeoutOf(flags),
-  }).run();
-  if (lines.length > 0) {
-    const isWhole = isUndone && removedFirst.length + handovers(steps).length === 0;
-    throw new CliError([...lines, ...adviceAfter({ stack, isLate, isUndone: isWhole, ...ways })].join('\n'));
+function checkOutcome({ state, lines, isLate, isUndone }: Outcome, ways: Ways): void {
+  if (state === 'failed') {
+    throw new CliError([...lines, ...adviceAfter({ isLate, isUndone, ...ways })].join('\n'));
   }
 }
 
@@ -238,19 +218,15 @@ async function report({ api, stdout }: Context, plan: Plan, result: string): Pro
   print(stdout, [...dataLines(plan.stack, placed, widthOf(stdout)), result]);
 }
 
-async function reportAddresses(context: Context, { steps }: Plan, { detach }: Flags): Promise<void> {
+async function reportAddresses(context: Context, { steps }: Plan, { detach }: RolloutFlags): Promise<void> {
   const services = new Set(steps.filter(({ spec }) => hasDomains(spec)).map(({ spec }) => spec.Name));
   if (services.size > 0) {
     await tellAddresses(context, { services, waits: !detach, out: context.stdout });
   }
 }
 
-function progressOutput({ stdout, stderr }: Context, { quiet, format }: Flags): Output {
+function progressOutput({ stdout, stderr }: Context, { quiet, format }: RolloutFlags): Output {
   return quiet ? SILENT : format === undefined ? stdout : stderr;
-}
-
-function timeoutOf({ timeout = DEFAULT_TIMEOUT_NS }: Flags): number {
-  return timeout / 1e6 || Infinity;
 }
 
 function print(out: Output, lines: readonly string[]): void {

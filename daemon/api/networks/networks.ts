@@ -21,6 +21,7 @@ import {
 import { optionWarnings } from '../../../worker/user_network/options.ts';
 import type { UserNetworks } from '../../../worker/user_network/user_networks.ts';
 import type { ClusterBackend } from '../backend.ts';
+import type { Fields } from '../fields.ts';
 import type { RouteTools } from '../route_group.ts';
 import { isOlderApi } from '../version.ts';
 import { networkListTest, type NetworkWords } from './network_filter.ts';
@@ -135,10 +136,9 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend, { l
     const [spec, use] = [readNetworkSpec(json), readConfigUse(json)];
     const context = callContext(reply);
     if (isForSwarm(spec, json.string('Scope'), backend.node.status().controlAvailable)) {
-      if (userNetworks.find(spec.name)?.spec.name === spec.name) {
-        throw networkNameTaken(spec.name);
-      }
-      const network = await backend.node.control().createNetwork({ spec: swarmSpec(spec, use) }, context);
+      const network = await backend.node
+        .control()
+        .createNetwork({ spec: readSwarmNetwork(json, backend) }, context);
       return reply.code(201).send({
         Id: network.id,
         Warning: [swarmWarning(network.spec), ...optionWarnings(spec)].filter(Boolean).join('. '),
@@ -319,4 +319,16 @@ function predefinedWords(name: string): NetworkWords {
 
 function overlayWords({ name, networkId }: NetworkView): NetworkWords {
   return { name, id: networkId, driver: 'overlay', scope: 'swarm', type: 'custom' };
+}
+
+/** @throws SkeinError if a network of this node has the name */
+export function readSwarmNetwork(
+  json: Fields,
+  { userNetworks }: Pick<NetworkBackend, 'userNetworks'>,
+): NetworkSpec {
+  const spec = readNetworkSpec(json);
+  if (userNetworks.find(spec.name)?.spec.name === spec.name) {
+    throw networkNameTaken(spec.name);
+  }
+  return swarmSpec(spec, readConfigUse(json));
 }

@@ -42,6 +42,7 @@ function writeDryRun(run: DryRun, imageWarnings: readonly string[]): object {
     })),
     Waiting: run.waiting,
     Obstacle: run.obstacle,
+    ObstacleKind: run.obstacleKind,
     Rival: run.rival,
     Refusals: run.refusals.map(writeVerdict),
     OmittedRefusals: run.omittedRefusals,

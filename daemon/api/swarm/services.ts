@@ -6,6 +6,7 @@ import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ClusterBackend } from '../backend.ts';
+import type { Fields } from '../fields.ts';
 import { readServiceSpec, writeService } from './json/service.ts';
 import { networkTexts, tasksJson } from './json/task.ts';
 import { randomName } from '../containers/random_name.ts';
@@ -85,9 +86,41 @@ export function serviceRoutes(
   });
 }
 
+interface SentSpec {
+  readonly json: Fields;
+  /** The client's credentials for the registry. */
+  readonly auth: string | undefined;
+}
+
+interface SentUpdate extends SentSpec {
+  readonly stored: Service;
+  /** Docker's `registryAuthFrom`. */
+  readonly authFrom: string;
+  readonly resolvesImage: boolean;
+  /** A rollback returns to the pin of an earlier spec. */
+  readonly rollbackTo?: ServiceSpec | undefined;
+}
+
 export function readCreation(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
-  const spec = withRegistryAuth(readServiceSpec(body(request, 'ServiceSpec')), request);
-  return backend.clusterImages.pinner.pin(spec, context);
+  return pinnedCreation(
+    { json: body(request, 'ServiceSpec'), auth: registryAuthHeader(request) },
+    backend,
+    context,
+  );
+}
+
+export function pinnedCreation({ json, auth }: SentSpec, backend: ServiceBackend, context: CallContext) {
+  return backend.clusterImages.pinner.pin(withRegistryAuth(readServiceSpec(json), auth), context);
+}
+
+export async function pinnedUpdate(update: SentUpdate, backend: ServiceBackend, { signal }: CallContext) {
+  const { json, auth, stored, authFrom, resolvesImage, rollbackTo } = update;
+  const sent = rollbackTo ?? readServiceSpec(json);
+  const spec = auth === undefined ? keepRegistryAuth(sent, stored, authFrom) : withRegistryAuth(sent, auth);
+  const asked = { stored: stored.spec, isAsked: resolvesImage, signal };
+  const pinned =
+    rollbackTo === undefined ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+  return isFromStackFile(json) ? { ...pinned, spec: withManagedReplicas(pinned.spec, stored.spec) } : pinned;
 }
 
 export async function readUpdate(request: FastifyRequest, backend: ServiceBackend, context: CallContext) {
@@ -105,21 +138,23 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
   const given = readServiceSpec(json);
   const stored = await control.getService({ ref, insertDefaults: false }, context);
   const sent = isNumber ? specOfVersion(stored, Number(rollback)) : given;
-  const spec =
-    registryAuthHeader(request) === undefined
-      ? keepRegistryAuth(sent, stored, query.string('registryAuthFrom'))
-      : withRegistryAuth(sent, request);
-  // `resolveImage` is skein's own parameter. A rollback returns to the pin of the previous spec.
-  const asked = { stored: stored.spec, isAsked: query.boolean('resolveImage'), signal: context.signal };
-  const pinned =
-    rollback === 'none' ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
+  const asked = {
+    json,
+    auth: registryAuthHeader(request),
+    stored,
+    authFrom: query.string('registryAuthFrom'),
+    // `resolveImage` is skein's own parameter.
+    resolvesImage: query.boolean('resolveImage'),
+    rollbackTo: rollback === 'none' ? undefined : sent,
+  };
+  const pinned = await pinnedUpdate(asked, backend, context);
   // `service update` of skein and of docker sends credentials, or says where they are. A deploy from a file may do so too.
   const namesAuth = query.string('registryAuthFrom') === 'spec' || registryAuthHeader(request) !== undefined;
   const isTyped = rollback === 'none' && namesAuth && !isFromStackFile(json);
   const update = {
     ref,
     version,
-    spec: isFromStackFile(json) ? withManagedReplicas(pinned.spec, stored.spec) : pinned.spec,
+    spec: pinned.spec,
     rollback: rollback === 'previous' ? 'previous' : 'none',
     ...(isTyped && { isTyped }),
   } as const;
@@ -183,9 +218,8 @@ async function* jsonList(
   yield ']';
 }
 
-/** The client's credentials travel in a header; the nodes need them to pull. */
-function withRegistryAuth(spec: ServiceSpec, request: FastifyRequest): ServiceSpec {
-  const header = registryAuthHeader(request);
+/** The nodes need the client's credentials to pull. */
+function withRegistryAuth(spec: ServiceSpec, header: string | undefined): ServiceSpec {
   return header === undefined || parseRegistryAuth(header) === undefined ? spec : withAuth(spec, header);
 }
 

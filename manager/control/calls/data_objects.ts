@@ -10,6 +10,7 @@ import type { Service } from '../../../shared/model/service.ts';
 import type { ListRequest, Page, Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { checkCertificateSecret } from '../../certificates/checks.ts';
+import { forgetRelease } from '../../stacks/records.ts';
 import type { ReadView, Tables, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { checkCertificateRelease, checkNotServed } from './certificates.ts';
@@ -51,6 +52,9 @@ export const CONFIGS: DataNoun<'config'> = {
 
 /** Secrets and configs have the same shape, so one class serves both. */
 type DataObject = Tables[DataTable];
+type UpdateRequest = Reference & { readonly version: number; readonly spec: ConfigSpec };
+/** May refuse an update of the object. */
+type Guard = (view: ReadView, object: DataObject) => void;
 
 const FILTERS: FilterRules<DataObject> = {
   id: idRule,
@@ -62,8 +66,10 @@ const FILTERS: FilterRules<DataObject> = {
 export class DataCalls<T extends DataTable> {
   private readonly calls: CallRunner;
   private readonly noun: DataNoun<T>;
+  private readonly guard: Guard | undefined;
 
-  constructor(calls: CallRunner, noun: DataNoun<T>) {
+  constructor(calls: CallRunner, noun: DataNoun<T>, guard?: Guard) {
+    this.guard = guard;
     this.calls = calls;
     this.noun = noun;
   }
@@ -104,98 +110,110 @@ export class DataCalls<T extends DataTable> {
   }
 
   async create(request: { readonly spec: ConfigSpec }, context: CallContext): Promise<DataObject> {
-    const { table } = this.noun;
-    this.validate(request.spec);
     const id = newId(this.calls.random);
-    const created = await this.calls.writeObject(context, table, (tx) => {
-      const [other] = tx.byFoldedName(table, request.spec.name);
-      if (other !== undefined) {
-        throw nameTaken(`${table} ${other.spec.name} already exists`);
-      }
-      checkTemplateRelease(tx, table, request.spec);
-      this.checkCertificate(tx, request.spec);
-      tx.create(table, { id, meta: NO_META, spec: request.spec });
+    const created = await this.calls.writeObject(context, this.noun.table, (tx) => {
+      createData(tx, this.noun, request.spec, id);
       return id;
     });
     return this.noun.visible(created);
   }
 
-  async update(
-    request: Reference & { readonly version: number; readonly spec: ConfigSpec },
-    context: CallContext,
-  ): Promise<DataObject> {
+  async update(request: UpdateRequest, context: CallContext): Promise<DataObject> {
     const { table } = this.noun;
     checkLabels(request.spec);
     const updated = await this.calls.writeObject(context, table, (tx) => {
-      const original = requireOriginal(table, resolve(tx, table, request.ref));
-      const newest = newestOf(tx, table, original);
-      const { spec } = request;
-      if (newest.meta.version !== request.version) {
-        throw outOfSequence(table, original.id);
-      }
-      if (spec.name !== newest.spec.name) {
-        throw invalid(`a ${table} cannot be renamed: only updates to Labels and Data are allowed`);
-      }
-      if (hasSameContent(newest.spec, spec)) {
-        if (spec.labels[CERTIFICATE_LABEL] !== newest.spec.labels[CERTIFICATE_LABEL]) {
-          this.checkCertificate(tx, { ...newest.spec, labels: spec.labels });
-        }
-        tx.update<DataTable>(table, { ...newest, spec: { ...newest.spec, labels: spec.labels } });
-      } else {
-        this.validate(spec);
-        this.checkCertificate(tx, spec);
-        requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
-        tx.create<DataTable>(table, {
-          id: newId(this.calls.random),
-          meta: NO_META,
-          spec,
-          versionOf: { id: original.id, number: versionNumber(newest) + 1 },
-        });
-        pruneVersions(tx, table, original);
-      }
-      return original.id;
+      this.guard?.(tx, resolve(tx, table, request.ref));
+      return updateData(tx, this.noun, request, newId(this.calls.random));
     });
     return this.noun.visible(shownData(this.calls.store.view, table, updated));
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
-    const { table, usedBy } = this.noun;
-    await this.calls.write(context, (tx) => {
-      const object = requireOriginal(table, resolve(tx, table, request.ref));
-      const users = usedBy(tx, object.id).map((service) => service.spec.name);
-      if (users.length > 0) {
-        const services = users.length === 1 ? 'service' : 'services';
-        throw inUse(
-          `${table} '${object.spec.name}' is in use by the following ${services}: ${users.join(', ')}`,
-        );
-      }
-      checkNotServed(tx, shownData(tx, table, object));
-      for (const { id } of new Set([object, ...versionsOf(tx, table, object)])) {
-        tx.remove(table, id);
-      }
+    await this.calls.write(context, (tx) => removeData(tx, this.noun, request.ref));
+  }
+}
+
+export function createData(tx: WriteTransaction, noun: DataNoun<DataTable>, spec: ConfigSpec, id: Id): void {
+  const { table } = noun;
+  validate(noun, spec);
+  const [other] = tx.byFoldedName(table, spec.name);
+  if (other !== undefined) {
+    throw nameTaken(`${table} ${other.spec.name} already exists`);
+  }
+  checkTemplateRelease(tx, table, spec);
+  checkCertificate(tx, table, spec);
+  tx.create(table, { id, meta: NO_META, spec });
+}
+
+/** @param versionId for changed data @returns the id of the original */
+export function updateData(
+  tx: WriteTransaction,
+  noun: DataNoun<DataTable>,
+  request: UpdateRequest,
+  versionId: Id,
+): Id {
+  const { table } = noun;
+  const original = requireOriginal(table, resolve(tx, table, request.ref));
+  const newest = newestOf(tx, table, original);
+  const { spec } = request;
+  if (newest.meta.version !== request.version) {
+    throw outOfSequence(table, original.id);
+  }
+  if (spec.name !== newest.spec.name) {
+    throw invalid(`a ${table} cannot be renamed: only updates to Labels and Data are allowed`);
+  }
+  if (hasSameContent(newest.spec, spec)) {
+    if (spec.labels[CERTIFICATE_LABEL] !== newest.spec.labels[CERTIFICATE_LABEL]) {
+      checkCertificate(tx, table, { ...newest.spec, labels: spec.labels });
+    }
+    tx.update<DataTable>(table, { ...newest, spec: { ...newest.spec, labels: spec.labels } });
+  } else {
+    validate(noun, spec);
+    checkCertificate(tx, table, spec);
+    requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
+    tx.create<DataTable>(table, {
+      id: versionId,
+      meta: NO_META,
+      spec,
+      versionOf: { id: original.id, number: versionNumber(newest) + 1 },
     });
+    pruneVersions(tx, table, original);
   }
+  return original.id;
+}
 
-  private checkCertificate(tx: WriteTransaction, spec: ConfigSpec): void {
-    if (this.noun.table === 'config' && isCertificateSecret(spec.labels)) {
-      throw invalid(
-        `the label ${CERTIFICATE_LABEL} belongs on a secret, because a config would show the key`,
-      );
-    }
-    checkCertificateSecret(spec, tx.now);
-    checkCertificateRelease(tx, spec);
+export function removeData(tx: WriteTransaction, { table, usedBy }: DataNoun<DataTable>, ref: string): void {
+  const object = requireOriginal(table, resolve(tx, table, ref));
+  const users = usedBy(tx, object.id).map((service) => service.spec.name);
+  if (users.length > 0) {
+    const services = users.length === 1 ? 'service' : 'services';
+    throw inUse(`${table} '${object.spec.name}' is in use by the following ${services}: ${users.join(', ')}`);
   }
+  checkNotServed(tx, shownData(tx, table, object));
+  for (const { id } of new Set([object, ...versionsOf(tx, table, object)])) {
+    tx.remove(table, id);
+  }
+  if (table === 'config') {
+    forgetRelease(tx, object);
+  }
+}
 
-  private validate(spec: ConfigSpec): void {
-    const { table, maxBytes } = this.noun;
-    checkDataName(spec.name);
-    checkLabels(spec);
-    if (spec.data.length === 0 || spec.data.length >= maxBytes) {
-      throw invalid(`${table} data must be larger than 0 and less than ${maxBytes} bytes`);
-    }
-    if (spec.templating !== undefined) {
-      checkTemplate(table, spec);
-    }
+function checkCertificate(tx: WriteTransaction, table: DataTable, spec: ConfigSpec): void {
+  if (table === 'config' && isCertificateSecret(spec.labels)) {
+    throw invalid(`the label ${CERTIFICATE_LABEL} belongs on a secret, because a config would show the key`);
+  }
+  checkCertificateSecret(spec, tx.now);
+  checkCertificateRelease(tx, spec);
+}
+
+function validate({ table, maxBytes }: DataNoun<DataTable>, spec: ConfigSpec): void {
+  checkDataName(spec.name);
+  checkLabels(spec);
+  if (spec.data.length === 0 || spec.data.length >= maxBytes) {
+    throw invalid(`${table} data must be larger than 0 and less than ${maxBytes} bytes`);
+  }
+  if (spec.templating !== undefined) {
+    checkTemplate(table, spec);
   }
 }
 

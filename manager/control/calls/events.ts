@@ -107,6 +107,8 @@ function factOf(
     case 'certificate':
     case 'issuers':
     case 'operation':
+    case 'stack':
+    case 'release':
       return undefined;
   }
 }

@@ -16,7 +16,7 @@ import { addressesOf } from '../../../shared/model/node.ts';
 import { type Task, taskStateRank } from '../../../shared/model/task.ts';
 import type { ListRequest, Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import type { ReadView } from '../../store/api.ts';
+import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { reliesOnIngress } from '../checks/domains.ts';
 import { inUse, invalid, nameTaken, notPermitted } from '../errors.ts';
@@ -70,22 +70,32 @@ export class NetworkCalls {
     validateNetworkSpec(request.spec);
     const id = newId(this.calls.random);
     return this.calls.writeObject(context, 'network', (tx) => {
-      checkNetworkRelease(tx, request.spec);
-      checkBesideOthers(tx, request.spec);
-      checkBesideNodes(tx, request.spec);
-      const meta = { version: 0, createdAt: 0, updatedAt: 0 };
-      tx.create('network', { id, meta, spec: request.spec, subnets: [] });
+      createNetwork(tx, request.spec, id);
       return id;
     });
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
-    await this.calls.write(context, (tx) => {
-      const network = resolve(tx, 'network', request.ref);
-      checkUnused(tx, network);
-      tx.remove('network', network.id);
-    });
+    await this.calls.write(context, (tx) => removeNetwork(tx, request.ref));
   }
+}
+
+/** @param spec a valid one */
+export function createNetwork(tx: WriteTransaction, spec: NetworkSpec, id: Id): void {
+  checkNewNetwork(tx, spec);
+  tx.create('network', { id, meta: { version: 0, createdAt: 0, updatedAt: 0 }, spec, subnets: [] });
+}
+
+export function removeNetwork(tx: WriteTransaction, ref: string): void {
+  const network = resolve(tx, 'network', ref);
+  checkUnused(tx, network);
+  tx.remove('network', network.id);
+}
+
+export function checkNewNetwork(view: ReadView, spec: NetworkSpec): void {
+  checkNetworkRelease(view, spec);
+  checkBesideOthers(view, spec);
+  checkBesideNodes(view, spec);
 }
 
 export function checkNetworkRelease(view: ReadView, { driver }: NetworkSpec): void {

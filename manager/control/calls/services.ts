@@ -22,7 +22,7 @@ import { keepingLasting } from '../../homes/lasting.ts';
 import { inheritHomes } from '../../homes/heirs.ts';
 import { dataWarnings } from '../../advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
-import type { ReadView } from '../../store/api.ts';
+import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { scanService } from '../../store/task_scans.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner, ControlDependencies } from '../call_runner.ts';
@@ -106,13 +106,7 @@ export class ServiceCalls {
     const id = newId(this.calls.random);
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
-      const decided = completeOneOff(
-        { view: tx, places: this.places },
-        decideCreation(tx, request, id, tx.now),
-      );
-      warnings = this.admit(tx, decided);
-      tx.create('service', decided.service);
-      inheritHomes(tx, decided.service);
+      warnings = createService({ tx, places: this.places }, request.spec, id);
       return id;
     });
     return { service, warnings };
@@ -124,10 +118,8 @@ export class ServiceCalls {
     }
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
-      const decided = decideUpdate(tx, request, tx.now);
-      warnings = this.admit(tx, decided);
-      // Written even if nothing differs, because clients wait for the next version.
-      tx.update('service', decided.service);
+      const decided = updateService({ tx, places: this.places }, request);
+      warnings = decided.warnings;
       return decided.service.id;
     });
     return { service: updated, warnings };
@@ -158,7 +150,7 @@ export class ServiceCalls {
     if (refusal?.rival === '') {
       throw secondServer(refusal.text);
     }
-    const warnings = [...this.warningsOf(store.view, decided), ...shared];
+    const warnings = [...warningsOf(store.view, this.places, decided), ...shared];
     const simulated = this.forecast(service, scanService(store, service.id), store.view);
     const forecast = await inSlices(clock, simulated, context.signal);
     const held = refusal && {
@@ -169,22 +161,50 @@ export class ServiceCalls {
     return { spec: service.spec, warnings, ...forecast, ...held };
   }
 
-  /** @returns the warnings @throws SkeinError `second-server` */
-  private admit(view: ReadView, decided: ServiceResult): readonly string[] {
-    const { warnings, refusal } = judgeServers({ view, places: this.places }, decided.service);
-    if (refusal !== undefined) {
-      throw secondServer(refusal.text);
-    }
-    return [...this.warningsOf(view, decided), ...warnings];
-  }
-
-  private warningsOf(view: ReadView, { service, warnings }: ServiceResult): readonly string[] {
-    return [...warnings, ...dataWarnings({ view, places: this.places }, service)];
-  }
-
   async remove(request: Reference, context: CallContext): Promise<void> {
     await this.calls.write(context, (tx) => tx.remove('service', resolve(tx, 'service', request.ref).id));
   }
+}
+
+interface ServiceWriter {
+  readonly tx: WriteTransaction;
+  readonly places: VolumePlaces;
+}
+
+/** @param spec a valid one @returns the warnings */
+export function createService(on: ServiceWriter, spec: ServiceSpec, id: string): readonly string[] {
+  const { tx, places } = on;
+  const decided = completeOneOff({ view: tx, places }, decideCreation(tx, { spec }, id, tx.now));
+  const warnings = admit(on, decided);
+  tx.create('service', decided.service);
+  inheritHomes(tx, decided.service);
+  return warnings;
+}
+
+/** @param request with a valid spec */
+export function updateService(on: ServiceWriter, request: UpdateRequest): ServiceResult {
+  const decided = decideUpdate(on.tx, request, on.tx.now);
+  const warnings = admit(on, decided);
+  // Written even if nothing differs, because clients wait for the next version.
+  on.tx.update('service', decided.service);
+  return { service: decided.service, warnings };
+}
+
+/** @returns the warnings @throws SkeinError `second-server` */
+function admit({ tx, places }: ServiceWriter, decided: ServiceResult): readonly string[] {
+  const { warnings, refusal } = judgeServers({ view: tx, places }, decided.service);
+  if (refusal !== undefined) {
+    throw secondServer(refusal.text);
+  }
+  return [...warningsOf(tx, places, decided), ...warnings];
+}
+
+function warningsOf(
+  view: ReadView,
+  places: VolumePlaces,
+  { service, warnings }: ServiceResult,
+): readonly string[] {
+  return [...warnings, ...dataWarnings({ view, places }, service)];
 }
 
 function decideCreation(

@@ -84,6 +84,8 @@ export const INDEXES: TableIndexes = {
   },
   certificate: {},
   issuers: {},
+  stack: {},
+  release: {},
   operation: { name: (operation) => (isSettled(operation) ? [] : [UNSETTLED]) },
 };
 

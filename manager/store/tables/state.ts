@@ -22,6 +22,8 @@ function emptyTables(): AllTables {
     certificate: new Table('certificate'),
     issuers: new Table('issuers'),
     operation: new Table('operation'),
+    stack: new Table('stack'),
+    release: new Table('release'),
   };
 }
 

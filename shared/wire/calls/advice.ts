@@ -3,6 +3,7 @@ import type { DryRun, NodeVerdict, TaskExplanation } from '../../protocol/advice
 import { enumCodec, required } from '../fields.ts';
 import type { ExplainedState__Output } from '../generated/skein/v1/ExplainedState.ts';
 import type { NodeVerdict__Output } from '../generated/skein/v1/NodeVerdict.ts';
+import type { ObstacleKind__Output } from '../generated/skein/v1/ObstacleKind.ts';
 import type { Verdict__Output } from '../generated/skein/v1/Verdict.ts';
 import { messages } from '../messages.ts';
 import { bytesCodec, type Encoded } from '../schema.ts';
@@ -20,6 +21,14 @@ const verdicts = enumCodec<Verdict__Output, NodeVerdict['verdict']>()({
   VERDICT_CHOSEN: 'chosen',
   VERDICT_POSSIBLE: 'possible',
   VERDICT_REFUSED: 'refused',
+});
+
+const obstacles = enumCodec<ObstacleKind__Output, NonNullable<DryRun['obstacleKind']>>()({
+  OBSTACLE_KIND_UNSPECIFIED: undefined,
+  OBSTACLE_KIND_PASSING: 'passing',
+  OBSTACLE_KIND_DATA: 'data',
+  OBSTACLE_KIND_NO_ROOM: 'no-room',
+  OBSTACLE_KIND_NO_NODE: 'no-node',
 });
 
 function encodeVerdict({ nodeId, hostname, verdict, reasons }: NodeVerdict): Encoded<NodeVerdict__Output> {
@@ -56,6 +65,7 @@ export const dryRun = bytesCodec(
     refusals: run.refusals.map(encodeVerdict),
     notes: [...run.notes],
     rival: run.rival ?? '',
+    obstacleKind: run.obstacleKind && obstacles.encode(run.obstacleKind),
   }),
   (wire): DryRun => ({
     spec: decodeServiceSpec(required(wire.spec, 'DryRun.spec')),
@@ -69,6 +79,7 @@ export const dryRun = bytesCodec(
     })),
     waiting: wire.waiting,
     obstacle: wire.obstacle,
+    ...(wire.obstacleKind && { obstacleKind: obstacles.decode(wire.obstacleKind, 'DryRun.obstacleKind') }),
     refusals: wire.refusals.map(decodeVerdict),
     omittedRefusals: wire.omittedRefusals,
     notes: wire.notes,

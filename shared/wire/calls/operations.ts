@@ -17,6 +17,7 @@ import { bytesCodec, type Encoded } from '../schema.ts';
 const kinds = enumCodec<OperationKind__Output, OperationKind>()({
   OPERATION_KIND_UNSPECIFIED: undefined,
   OPERATION_KIND_MOVE: 'move',
+  OPERATION_KIND_ROLLOUT: 'rollout',
   OPERATION_KIND_BACKUP: 'backup',
   OPERATION_KIND_RESTORE: 'restore',
 });

@@ -60,6 +60,7 @@ import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _s
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GetOperationRequest as _skein_v1_GetOperationRequest, GetOperationRequest__Output as _skein_v1_GetOperationRequest__Output } from './skein/v1/GetOperationRequest.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from './skein/v1/GetServiceRequest.ts';
+import type { GetStackRequest as _skein_v1_GetStackRequest, GetStackRequest__Output as _skein_v1_GetStackRequest__Output } from './skein/v1/GetStackRequest.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
@@ -106,6 +107,7 @@ import type { NetworkKey as _skein_v1_NetworkKey, NetworkKey__Output as _skein_v
 import type { NetworkKeyring as _skein_v1_NetworkKeyring, NetworkKeyring__Output as _skein_v1_NetworkKeyring__Output } from './skein/v1/NetworkKeyring.ts';
 import type { NetworkSpec as _skein_v1_NetworkSpec, NetworkSpec__Output as _skein_v1_NetworkSpec__Output } from './skein/v1/NetworkSpec.ts';
 import type { NetworkView as _skein_v1_NetworkView, NetworkView__Output as _skein_v1_NetworkView__Output } from './skein/v1/NetworkView.ts';
+import type { NewRelease as _skein_v1_NewRelease, NewRelease__Output as _skein_v1_NewRelease__Output } from './skein/v1/NewRelease.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from './skein/v1/Node.ts';
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from './skein/v1/NodeCertificate.ts';
 import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from './skein/v1/NodeCounts.ts';
@@ -125,6 +127,8 @@ import type { Page as _skein_v1_Page, Page__Output as _skein_v1_Page__Output } f
 import type { PartProgress as _skein_v1_PartProgress, PartProgress__Output as _skein_v1_PartProgress__Output } from './skein/v1/PartProgress.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
+import type { PlannedData as _skein_v1_PlannedData, PlannedData__Output as _skein_v1_PlannedData__Output } from './skein/v1/PlannedData.ts';
+import type { PlannedService as _skein_v1_PlannedService, PlannedService__Output as _skein_v1_PlannedService__Output } from './skein/v1/PlannedService.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
@@ -132,8 +136,11 @@ import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from './skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from './skein/v1/Reference.ts';
+import type { Release as _skein_v1_Release, Release__Output as _skein_v1_Release__Output } from './skein/v1/Release.ts';
 import type { ReleaseDataRequest as _skein_v1_ReleaseDataRequest, ReleaseDataRequest__Output as _skein_v1_ReleaseDataRequest__Output } from './skein/v1/ReleaseDataRequest.ts';
+import type { ReleaseOrigin as _skein_v1_ReleaseOrigin, ReleaseOrigin__Output as _skein_v1_ReleaseOrigin__Output } from './skein/v1/ReleaseOrigin.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from './skein/v1/RemoveNodeRequest.ts';
+import type { RemoveStackRequest as _skein_v1_RemoveStackRequest, RemoveStackRequest__Output as _skein_v1_RemoveStackRequest__Output } from './skein/v1/RemoveStackRequest.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
@@ -142,6 +149,10 @@ import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skei
 import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as _skein_v1_RestartPolicy__Output } from './skein/v1/RestartPolicy.ts';
 import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from './skein/v1/RestoreDetails.ts';
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
+import type { Rollout as _skein_v1_Rollout, Rollout__Output as _skein_v1_Rollout__Output } from './skein/v1/Rollout.ts';
+import type { RolloutFault as _skein_v1_RolloutFault, RolloutFault__Output as _skein_v1_RolloutFault__Output } from './skein/v1/RolloutFault.ts';
+import type { RolloutPlan as _skein_v1_RolloutPlan, RolloutPlan__Output as _skein_v1_RolloutPlan__Output } from './skein/v1/RolloutPlan.ts';
+import type { RolloutWish as _skein_v1_RolloutWish, RolloutWish__Output as _skein_v1_RolloutWish__Output } from './skein/v1/RolloutWish.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
 import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _skein_v1_RootRotation__Output } from './skein/v1/RootRotation.ts';
 import type { SavedJob as _skein_v1_SavedJob, SavedJob__Output as _skein_v1_SavedJob__Output } from './skein/v1/SavedJob.ts';
@@ -159,8 +170,13 @@ import type { ServiceStatusCounts as _skein_v1_ServiceStatusCounts, ServiceStatu
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
 import type { SigningCa as _skein_v1_SigningCa, SigningCa__Output as _skein_v1_SigningCa__Output } from './skein/v1/SigningCa.ts';
+import type { Stack as _skein_v1_Stack, Stack__Output as _skein_v1_Stack__Output } from './skein/v1/Stack.ts';
+import type { StackList as _skein_v1_StackList, StackList__Output as _skein_v1_StackList__Output } from './skein/v1/StackList.ts';
+import type { StackView as _skein_v1_StackView, StackView__Output as _skein_v1_StackView__Output } from './skein/v1/StackView.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { StreamTasksRequest as _skein_v1_StreamTasksRequest, StreamTasksRequest__Output as _skein_v1_StreamTasksRequest__Output } from './skein/v1/StreamTasksRequest.ts';
+import type { SubmitRolloutRequest as _skein_v1_SubmitRolloutRequest, SubmitRolloutRequest__Output as _skein_v1_SubmitRolloutRequest__Output } from './skein/v1/SubmitRolloutRequest.ts';
+import type { SubmittedRollout as _skein_v1_SubmittedRollout, SubmittedRollout__Output as _skein_v1_SubmittedRollout__Output } from './skein/v1/SubmittedRollout.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
 import type { TaskDefaults as _skein_v1_TaskDefaults, TaskDefaults__Output as _skein_v1_TaskDefaults__Output } from './skein/v1/TaskDefaults.ts';
@@ -190,6 +206,7 @@ import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _s
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
 import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
+import type { WatchedService as _skein_v1_WatchedService, WatchedService__Output as _skein_v1_WatchedService__Output } from './skein/v1/WatchedService.ts';
 import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from './skein/v1/Way.ts';
 
 type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
@@ -269,6 +286,7 @@ export interface ProtoGrpcType {
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GetOperationRequest: MessageTypeDefinition<_skein_v1_GetOperationRequest, _skein_v1_GetOperationRequest__Output>
       GetServiceRequest: MessageTypeDefinition<_skein_v1_GetServiceRequest, _skein_v1_GetServiceRequest__Output>
+      GetStackRequest: MessageTypeDefinition<_skein_v1_GetStackRequest, _skein_v1_GetStackRequest__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
@@ -318,6 +336,7 @@ export interface ProtoGrpcType {
       NetworkKeyring: MessageTypeDefinition<_skein_v1_NetworkKeyring, _skein_v1_NetworkKeyring__Output>
       NetworkSpec: MessageTypeDefinition<_skein_v1_NetworkSpec, _skein_v1_NetworkSpec__Output>
       NetworkView: MessageTypeDefinition<_skein_v1_NetworkView, _skein_v1_NetworkView__Output>
+      NewRelease: MessageTypeDefinition<_skein_v1_NewRelease, _skein_v1_NewRelease__Output>
       Node: MessageTypeDefinition<_skein_v1_Node, _skein_v1_Node__Output>
       NodeAvailability: EnumTypeDefinition
       NodeCertificate: MessageTypeDefinition<_skein_v1_NodeCertificate, _skein_v1_NodeCertificate__Output>
@@ -332,6 +351,7 @@ export interface ProtoGrpcType {
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
       NodeVerdict: MessageTypeDefinition<_skein_v1_NodeVerdict, _skein_v1_NodeVerdict__Output>
+      ObstacleKind: EnumTypeDefinition
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
       Operation: MessageTypeDefinition<_skein_v1_Operation, _skein_v1_Operation__Output>
       OperationKind: EnumTypeDefinition
@@ -344,6 +364,9 @@ export interface ProtoGrpcType {
       PartState: EnumTypeDefinition
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
+      PlannedAction: EnumTypeDefinition
+      PlannedData: MessageTypeDefinition<_skein_v1_PlannedData, _skein_v1_PlannedData__Output>
+      PlannedService: MessageTypeDefinition<_skein_v1_PlannedService, _skein_v1_PlannedService__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>
       PortConfig: MessageTypeDefinition<_skein_v1_PortConfig, _skein_v1_PortConfig__Output>
       PortProtocol: EnumTypeDefinition
@@ -354,8 +377,12 @@ export interface ProtoGrpcType {
       Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
       RebalanceServiceRequest: MessageTypeDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_RebalanceServiceRequest__Output>
       Reference: MessageTypeDefinition<_skein_v1_Reference, _skein_v1_Reference__Output>
+      Release: MessageTypeDefinition<_skein_v1_Release, _skein_v1_Release__Output>
       ReleaseDataRequest: MessageTypeDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_ReleaseDataRequest__Output>
+      ReleaseOrigin: MessageTypeDefinition<_skein_v1_ReleaseOrigin, _skein_v1_ReleaseOrigin__Output>
+      ReleaseState: EnumTypeDefinition
       RemoveNodeRequest: MessageTypeDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_RemoveNodeRequest__Output>
+      RemoveStackRequest: MessageTypeDefinition<_skein_v1_RemoveStackRequest, _skein_v1_RemoveStackRequest__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>
@@ -365,6 +392,12 @@ export interface ProtoGrpcType {
       RestartPolicy: MessageTypeDefinition<_skein_v1_RestartPolicy, _skein_v1_RestartPolicy__Output>
       RestoreDetails: MessageTypeDefinition<_skein_v1_RestoreDetails, _skein_v1_RestoreDetails__Output>
       RevokedNode: MessageTypeDefinition<_skein_v1_RevokedNode, _skein_v1_RevokedNode__Output>
+      Rollout: MessageTypeDefinition<_skein_v1_Rollout, _skein_v1_Rollout__Output>
+      RolloutFault: MessageTypeDefinition<_skein_v1_RolloutFault, _skein_v1_RolloutFault__Output>
+      RolloutFaultKind: EnumTypeDefinition
+      RolloutPhase: EnumTypeDefinition
+      RolloutPlan: MessageTypeDefinition<_skein_v1_RolloutPlan, _skein_v1_RolloutPlan__Output>
+      RolloutWish: MessageTypeDefinition<_skein_v1_RolloutWish, _skein_v1_RolloutWish__Output>
       RootCa: MessageTypeDefinition<_skein_v1_RootCa, _skein_v1_RootCa__Output>
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
       RunCause: EnumTypeDefinition
@@ -387,9 +420,14 @@ export interface ProtoGrpcType {
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
       SigningCa: MessageTypeDefinition<_skein_v1_SigningCa, _skein_v1_SigningCa__Output>
+      Stack: MessageTypeDefinition<_skein_v1_Stack, _skein_v1_Stack__Output>
+      StackList: MessageTypeDefinition<_skein_v1_StackList, _skein_v1_StackList__Output>
+      StackView: MessageTypeDefinition<_skein_v1_StackView, _skein_v1_StackView__Output>
       Storage: EnumTypeDefinition
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       StreamTasksRequest: MessageTypeDefinition<_skein_v1_StreamTasksRequest, _skein_v1_StreamTasksRequest__Output>
+      SubmitRolloutRequest: MessageTypeDefinition<_skein_v1_SubmitRolloutRequest, _skein_v1_SubmitRolloutRequest__Output>
+      SubmittedRollout: MessageTypeDefinition<_skein_v1_SubmittedRollout, _skein_v1_SubmittedRollout__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
       Task: MessageTypeDefinition<_skein_v1_Task, _skein_v1_Task__Output>
       TaskDefaults: MessageTypeDefinition<_skein_v1_TaskDefaults, _skein_v1_TaskDefaults__Output>
@@ -424,6 +462,7 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
       VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
+      WatchedService: MessageTypeDefinition<_skein_v1_WatchedService, _skein_v1_WatchedService__Output>
       Way: MessageTypeDefinition<_skein_v1_Way, _skein_v1_Way__Output>
       WayKind: EnumTypeDefinition
     }

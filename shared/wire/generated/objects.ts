@@ -77,11 +77,15 @@ import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_O
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
 import type { Placement as _skein_v1_Placement, Placement__Output as _skein_v1_Placement__Output } from './skein/v1/Placement.ts';
 import type { PlacementPreference as _skein_v1_PlacementPreference, PlacementPreference__Output as _skein_v1_PlacementPreference__Output } from './skein/v1/PlacementPreference.ts';
+import type { PlannedData as _skein_v1_PlannedData, PlannedData__Output as _skein_v1_PlannedData__Output } from './skein/v1/PlannedData.ts';
+import type { PlannedService as _skein_v1_PlannedService, PlannedService__Output as _skein_v1_PlannedService__Output } from './skein/v1/PlannedService.ts';
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
+import type { Release as _skein_v1_Release, Release__Output as _skein_v1_Release__Output } from './skein/v1/Release.ts';
+import type { ReleaseOrigin as _skein_v1_ReleaseOrigin, ReleaseOrigin__Output as _skein_v1_ReleaseOrigin__Output } from './skein/v1/ReleaseOrigin.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
@@ -90,6 +94,10 @@ import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skei
 import type { RestartPolicy as _skein_v1_RestartPolicy, RestartPolicy__Output as _skein_v1_RestartPolicy__Output } from './skein/v1/RestartPolicy.ts';
 import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from './skein/v1/RestoreDetails.ts';
 import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skein_v1_RevokedNode__Output } from './skein/v1/RevokedNode.ts';
+import type { Rollout as _skein_v1_Rollout, Rollout__Output as _skein_v1_Rollout__Output } from './skein/v1/Rollout.ts';
+import type { RolloutFault as _skein_v1_RolloutFault, RolloutFault__Output as _skein_v1_RolloutFault__Output } from './skein/v1/RolloutFault.ts';
+import type { RolloutPlan as _skein_v1_RolloutPlan, RolloutPlan__Output as _skein_v1_RolloutPlan__Output } from './skein/v1/RolloutPlan.ts';
+import type { RolloutWish as _skein_v1_RolloutWish, RolloutWish__Output as _skein_v1_RolloutWish__Output } from './skein/v1/RolloutWish.ts';
 import type { RootCa as _skein_v1_RootCa, RootCa__Output as _skein_v1_RootCa__Output } from './skein/v1/RootCa.ts';
 import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _skein_v1_RootRotation__Output } from './skein/v1/RootRotation.ts';
 import type { SavedJob as _skein_v1_SavedJob, SavedJob__Output as _skein_v1_SavedJob__Output } from './skein/v1/SavedJob.ts';
@@ -104,6 +112,7 @@ import type { ServiceMode as _skein_v1_ServiceMode, ServiceMode__Output as _skei
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from './skein/v1/ServiceSpec.ts';
 import type { ServiceVersion as _skein_v1_ServiceVersion, ServiceVersion__Output as _skein_v1_ServiceVersion__Output } from './skein/v1/ServiceVersion.ts';
 import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skein_v1_SiblingTask__Output } from './skein/v1/SiblingTask.ts';
+import type { Stack as _skein_v1_Stack, Stack__Output as _skein_v1_Stack__Output } from './skein/v1/Stack.ts';
 import type { StoreObject as _skein_v1_StoreObject, StoreObject__Output as _skein_v1_StoreObject__Output } from './skein/v1/StoreObject.ts';
 import type { Subnet as _skein_v1_Subnet, Subnet__Output as _skein_v1_Subnet__Output } from './skein/v1/Subnet.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from './skein/v1/Task.ts';
@@ -126,6 +135,7 @@ import type { VolumeDriver as _skein_v1_VolumeDriver, VolumeDriver__Output as _s
 import type { VolumeOptions as _skein_v1_VolumeOptions, VolumeOptions__Output as _skein_v1_VolumeOptions__Output } from './skein/v1/VolumeOptions.ts';
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from './skein/v1/VolumeSpec.ts';
 import type { VolumeWriter as _skein_v1_VolumeWriter, VolumeWriter__Output as _skein_v1_VolumeWriter__Output } from './skein/v1/VolumeWriter.ts';
+import type { WatchedService as _skein_v1_WatchedService, WatchedService__Output as _skein_v1_WatchedService__Output } from './skein/v1/WatchedService.ts';
 
 
 export interface ProtoGrpcType {
@@ -223,6 +233,9 @@ export interface ProtoGrpcType {
       OrchestrationConfig: MessageTypeDefinition<_skein_v1_OrchestrationConfig, _skein_v1_OrchestrationConfig__Output>
       Placement: MessageTypeDefinition<_skein_v1_Placement, _skein_v1_Placement__Output>
       PlacementPreference: MessageTypeDefinition<_skein_v1_PlacementPreference, _skein_v1_PlacementPreference__Output>
+      PlannedAction: EnumTypeDefinition
+      PlannedData: MessageTypeDefinition<_skein_v1_PlannedData, _skein_v1_PlannedData__Output>
+      PlannedService: MessageTypeDefinition<_skein_v1_PlannedService, _skein_v1_PlannedService__Output>
       Platform: MessageTypeDefinition<_skein_v1_Platform, _skein_v1_Platform__Output>
       PortConfig: MessageTypeDefinition<_skein_v1_PortConfig, _skein_v1_PortConfig__Output>
       PortProtocol: EnumTypeDefinition
@@ -231,6 +244,9 @@ export interface ProtoGrpcType {
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition
       Rebalance: MessageTypeDefinition<_skein_v1_Rebalance, _skein_v1_Rebalance__Output>
+      Release: MessageTypeDefinition<_skein_v1_Release, _skein_v1_Release__Output>
+      ReleaseOrigin: MessageTypeDefinition<_skein_v1_ReleaseOrigin, _skein_v1_ReleaseOrigin__Output>
+      ReleaseState: EnumTypeDefinition
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>
@@ -240,6 +256,12 @@ export interface ProtoGrpcType {
       RestartPolicy: MessageTypeDefinition<_skein_v1_RestartPolicy, _skein_v1_RestartPolicy__Output>
       RestoreDetails: MessageTypeDefinition<_skein_v1_RestoreDetails, _skein_v1_RestoreDetails__Output>
       RevokedNode: MessageTypeDefinition<_skein_v1_RevokedNode, _skein_v1_RevokedNode__Output>
+      Rollout: MessageTypeDefinition<_skein_v1_Rollout, _skein_v1_Rollout__Output>
+      RolloutFault: MessageTypeDefinition<_skein_v1_RolloutFault, _skein_v1_RolloutFault__Output>
+      RolloutFaultKind: EnumTypeDefinition
+      RolloutPhase: EnumTypeDefinition
+      RolloutPlan: MessageTypeDefinition<_skein_v1_RolloutPlan, _skein_v1_RolloutPlan__Output>
+      RolloutWish: MessageTypeDefinition<_skein_v1_RolloutWish, _skein_v1_RolloutWish__Output>
       RootCa: MessageTypeDefinition<_skein_v1_RootCa, _skein_v1_RootCa__Output>
       RootRotation: MessageTypeDefinition<_skein_v1_RootRotation, _skein_v1_RootRotation__Output>
       RunCause: EnumTypeDefinition
@@ -258,6 +280,7 @@ export interface ProtoGrpcType {
       ServiceSpec: MessageTypeDefinition<_skein_v1_ServiceSpec, _skein_v1_ServiceSpec__Output>
       ServiceVersion: MessageTypeDefinition<_skein_v1_ServiceVersion, _skein_v1_ServiceVersion__Output>
       SiblingTask: MessageTypeDefinition<_skein_v1_SiblingTask, _skein_v1_SiblingTask__Output>
+      Stack: MessageTypeDefinition<_skein_v1_Stack, _skein_v1_Stack__Output>
       Storage: EnumTypeDefinition
       StoreObject: MessageTypeDefinition<_skein_v1_StoreObject, _skein_v1_StoreObject__Output>
       Subnet: MessageTypeDefinition<_skein_v1_Subnet, _skein_v1_Subnet__Output>
@@ -285,6 +308,7 @@ export interface ProtoGrpcType {
       VolumeOptions: MessageTypeDefinition<_skein_v1_VolumeOptions, _skein_v1_VolumeOptions__Output>
       VolumeSpec: MessageTypeDefinition<_skein_v1_VolumeSpec, _skein_v1_VolumeSpec__Output>
       VolumeWriter: MessageTypeDefinition<_skein_v1_VolumeWriter, _skein_v1_VolumeWriter__Output>
+      WatchedService: MessageTypeDefinition<_skein_v1_WatchedService, _skein_v1_WatchedService__Output>
     }
   }
 }

@@ -50,6 +50,15 @@ import {
   operationList,
   operationView,
 } from '../calls/operations.ts';
+import {
+  getStackRequest,
+  removeStackRequest,
+  rollout,
+  stackList,
+  stackView,
+  submitRolloutRequest,
+  submittedRollout,
+} from '../calls/stacks.ts';
 import { objectBytes } from '../objects/objects.ts';
 import { streamMethods, unaryMethods } from './build.ts';
 import { taskList } from '../objects/task_bytes.ts';
@@ -101,6 +110,12 @@ export const controlMethods: MethodTable<ControlService> = {
   listOperations: control.readWithoutRequest('ListOperations', operationList),
   getOperation: control.read('GetOperation', getOperationRequest, operationView),
   cancelOperation: control.unary('CancelOperation', cancelOperationRequest, emptyResponse),
+
+  listStacks: control.readWithoutRequest('ListStacks', stackList),
+  getStack: control.read('GetStack', getStackRequest, stackView),
+  submitRollout: control.unary('SubmitRollout', submitRolloutRequest, submittedRollout),
+  getRollout: control.read('GetRollout', reference, rollout),
+  removeStack: control.unary('RemoveStack', removeStackRequest, emptyResponse),
 
   tryCreateService: control.read('TryCreateService', createServiceRequest, dryRun),
   tryUpdateService: control.read('TryUpdateService', updateServiceRequest, dryRun),

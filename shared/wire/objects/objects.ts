@@ -14,6 +14,7 @@ import type { BytesCodec, Encoded, MessageCodec } from '../schema.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeConfig, decodeSecret, encodeConfig, encodeSecret } from './secret.ts';
 import { decodeService, encodeService } from './service.ts';
+import { decodeRelease, decodeStack, encodeRelease, encodeStack } from './stack.ts';
 import { decodeTask as taskFromWire, encodeTask as taskToWire } from './task.ts';
 import { decodeVolume, encodeVolume } from './volume.ts';
 
@@ -35,6 +36,8 @@ const NONE: Encoded<StoreObject__Output> = {
   certificate: undefined,
   issuers: undefined,
   operation: undefined,
+  stack: undefined,
+  release: undefined,
   sibling: undefined,
 };
 
@@ -71,6 +74,8 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
   ),
   issuers: objectCodec('issuers', messages.message('Issuers'), encodeIssuers, decodeIssuers),
   operation: objectCodec('operation', messages.message('Operation'), encodeOperation, decodeOperation),
+  stack: objectCodec('stack', messages.message('Stack'), encodeStack, decodeStack),
+  release: objectCodec('release', messages.message('Release'), encodeRelease, decodeRelease),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

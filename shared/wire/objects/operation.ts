@@ -12,6 +12,7 @@ import {
 } from './backup_work.ts';
 import { decodeMoveWork, encodeMoveWork } from './data_move.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
+import { decodeRollout, encodeRollout } from './rollout.ts';
 
 export const operationStates = enumCodec<OperationState__Output, OperationState>()({
   OPERATION_STATE_UNSPECIFIED: undefined,
@@ -38,6 +39,7 @@ export function encodeOperation(operation: Operation): Encoded<Operation__Output
     failures: operation.failures,
     untidy: operation.untidy,
     move: operation.kind === 'move' ? encodeMoveWork(operation.move) : undefined,
+    rollout: operation.kind === 'rollout' ? encodeRollout(operation.rollout) : undefined,
     backup: operation.kind === 'backup' ? encodeBackupDetails(operation.backup) : undefined,
     restore: operation.kind === 'restore' ? encodeRestoreDetails(operation.restore) : undefined,
   };
@@ -66,6 +68,8 @@ function decodeDetails(wire: Operation__Output): OperationDetails {
   switch (wire.variant) {
     case 'move':
       return { kind: 'move', move: decodeMoveWork(required(wire.move, 'Operation.move')) };
+    case 'rollout':
+      return { kind: 'rollout', rollout: decodeRollout(required(wire.rollout, 'Operation.rollout')) };
     case 'backup':
       return { kind: 'backup', backup: decodeBackupDetails(required(wire.backup, 'Operation.backup')) };
     case 'restore':

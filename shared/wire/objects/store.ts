@@ -40,6 +40,8 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_CERTIFICATE: 'certificate',
   STORE_TABLE_ISSUERS: 'issuers',
   STORE_TABLE_OPERATION: 'operation',
+  STORE_TABLE_STACK: 'stack',
+  STORE_TABLE_RELEASE: 'release',
 });
 
 // The messages around a whole task are framed here, so that it goes through `task_bytes.ts`.

@@ -35,6 +35,18 @@ import type {
 } from '../../../shared/model/service.ts';
 import { type AddressClaimTask, type ContainerTask, TASK_STATES } from '../../../shared/model/task.ts';
 import type { Task, TaskStatus } from '../../../shared/model/task.ts';
+import { RELEASE_STATES } from '../../../shared/api/stack_history.ts';
+import type {
+  PlannedData,
+  Release,
+  ReleaseOrigin,
+  Rollout,
+  RolloutFault,
+  RolloutPlan,
+  RolloutWish,
+  Stack,
+  WatchedService,
+} from '../../../shared/model/stack.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
@@ -577,6 +589,71 @@ export const operationFields = {
   error: text,
   notes: fc.array(text),
 } as const;
+const planned = fc.record(
+  { action: fc.constantFrom('create', 'update', 'replace'), id: text, spec: serviceSpec },
+  { noNullPrototype: true },
+);
+const few = <T>(item: Arbitrary<T>) => fc.array(item, { maxLength: 1 });
+const watched = few(record<WatchedService>({ name: text, isChanged: fc.boolean() }));
+const wishFields = {
+  removedFirst: texts,
+  displacedNetworks: texts,
+  networks: few(networkSpec),
+  handovers: few(planned),
+  services: few(planned),
+  watched,
+  data: few(record<PlannedData>({ kind: fc.constantFrom('secret', 'config'), id, sourceId: id, labels })),
+  removedLast: texts,
+  prunedNetworks: texts,
+  rollsBackOnFailure: fc.boolean(),
+};
+export const rolloutWish = record<RolloutWish>(wishFields);
+const plan = record<RolloutPlan>({
+  ...wishFields,
+  servicesBefore: few(serviceSpec),
+  networksBefore: few(networkSpec),
+});
+const stack = record<Stack>({ id, meta, operationId: text, plan, removingAt: time }, ['plan']);
+export const releaseOrigin = record<ReleaseOrigin>({
+  folder: text,
+  repository: text,
+  commit: text,
+  isModified: fc.boolean(),
+});
+const release = record<Release>({
+  id,
+  meta,
+  stack: text,
+  number: fc.nat(),
+  state: fc.constantFrom(...RELEASE_STATES),
+  cause: text,
+  changes: text,
+  author: text,
+  origin: releaseOrigin,
+  images: texts,
+  operationId: text,
+});
+export const rollout = record<Rollout>({
+  stack: text,
+  releaseId: text,
+  phase: fc.constantFrom('sending', 'watching', 'canary', 'finishing'),
+  isUndoing: fc.boolean(),
+  cursor: fc.nat(),
+  since: time,
+  timeoutMs: fc.maxSafeNat(),
+  watchedSince: time,
+  watched,
+  faults: few(
+    record<RolloutFault>({
+      kind: fc.constantFrom('refused', 'failed', 'late'),
+      subject: text,
+      text,
+      taskId: text,
+    }),
+  ),
+  isUndone: fc.boolean(),
+});
+
 const storedOperation = {
   ...operationFields,
   turn: fc.maxSafeNat(),
@@ -584,6 +661,7 @@ const storedOperation = {
   untidy: fc.array(id),
 };
 const operation = fc.oneof(
+  record<Operation>({ ...storedOperation, kind: fc.constant('rollout'), rollout }),
   record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: moveWork }),
   record<Operation>({ ...storedOperation, kind: fc.constant('backup'), backup: backupDetails }),
   record<Operation>({ ...storedOperation, kind: fc.constant('restore'), restore: restoreDetails }),
@@ -602,4 +680,6 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   certificate,
   issuers,
   operation,
+  stack,
+  release,
 };

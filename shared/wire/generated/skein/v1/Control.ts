@@ -18,6 +18,7 @@ import type { DryRun as _skein_v1_DryRun, DryRun__Output as _skein_v1_DryRun__Ou
 import type { Empty as _skein_v1_Empty, Empty__Output as _skein_v1_Empty__Output } from '../../skein/v1/Empty.ts';
 import type { GetOperationRequest as _skein_v1_GetOperationRequest, GetOperationRequest__Output as _skein_v1_GetOperationRequest__Output } from '../../skein/v1/GetOperationRequest.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from '../../skein/v1/GetServiceRequest.ts';
+import type { GetStackRequest as _skein_v1_GetStackRequest, GetStackRequest__Output as _skein_v1_GetStackRequest__Output } from '../../skein/v1/GetStackRequest.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from '../../skein/v1/ListConfigsResponse.ts';
 import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from '../../skein/v1/ListDataRequest.ts';
 import type { ListNetworksResponse as _skein_v1_ListNetworksResponse, ListNetworksResponse__Output as _skein_v1_ListNetworksResponse__Output } from '../../skein/v1/ListNetworksResponse.ts';
@@ -40,10 +41,16 @@ import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, Reba
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
 import type { ReleaseDataRequest as _skein_v1_ReleaseDataRequest, ReleaseDataRequest__Output as _skein_v1_ReleaseDataRequest__Output } from '../../skein/v1/ReleaseDataRequest.ts';
 import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeRequest__Output as _skein_v1_RemoveNodeRequest__Output } from '../../skein/v1/RemoveNodeRequest.ts';
+import type { RemoveStackRequest as _skein_v1_RemoveStackRequest, RemoveStackRequest__Output as _skein_v1_RemoveStackRequest__Output } from '../../skein/v1/RemoveStackRequest.ts';
+import type { Rollout as _skein_v1_Rollout, Rollout__Output as _skein_v1_Rollout__Output } from '../../skein/v1/Rollout.ts';
 import type { Secret as _skein_v1_Secret, Secret__Output as _skein_v1_Secret__Output } from '../../skein/v1/Secret.ts';
 import type { Service as _skein_v1_Service, Service__Output as _skein_v1_Service__Output } from '../../skein/v1/Service.ts';
 import type { ServiceResponse as _skein_v1_ServiceResponse, ServiceResponse__Output as _skein_v1_ServiceResponse__Output } from '../../skein/v1/ServiceResponse.ts';
+import type { StackList as _skein_v1_StackList, StackList__Output as _skein_v1_StackList__Output } from '../../skein/v1/StackList.ts';
+import type { StackView as _skein_v1_StackView, StackView__Output as _skein_v1_StackView__Output } from '../../skein/v1/StackView.ts';
 import type { StreamTasksRequest as _skein_v1_StreamTasksRequest, StreamTasksRequest__Output as _skein_v1_StreamTasksRequest__Output } from '../../skein/v1/StreamTasksRequest.ts';
+import type { SubmitRolloutRequest as _skein_v1_SubmitRolloutRequest, SubmitRolloutRequest__Output as _skein_v1_SubmitRolloutRequest__Output } from '../../skein/v1/SubmitRolloutRequest.ts';
+import type { SubmittedRollout as _skein_v1_SubmittedRollout, SubmittedRollout__Output as _skein_v1_SubmittedRollout__Output } from '../../skein/v1/SubmittedRollout.ts';
 import type { Task as _skein_v1_Task, Task__Output as _skein_v1_Task__Output } from '../../skein/v1/Task.ts';
 import type { TaskExplanation as _skein_v1_TaskExplanation, TaskExplanation__Output as _skein_v1_TaskExplanation__Output } from '../../skein/v1/TaskExplanation.ts';
 import type { TaskSlice as _skein_v1_TaskSlice, TaskSlice__Output as _skein_v1_TaskSlice__Output } from '../../skein/v1/TaskSlice.ts';
@@ -199,6 +206,15 @@ export interface ControlClient extends grpc.Client {
   getOperation(argument: _skein_v1_GetOperationRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
   getOperation(argument: _skein_v1_GetOperationRequest, callback: grpc.requestCallback<_skein_v1_OperationView__Output>): grpc.ClientUnaryCall;
   
+  GetRollout(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  GetRollout(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  GetRollout(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  GetRollout(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  getRollout(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  getRollout(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  getRollout(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  getRollout(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Rollout__Output>): grpc.ClientUnaryCall;
+  
   GetSecret(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
   GetSecret(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
   GetSecret(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Secret__Output>): grpc.ClientUnaryCall;
@@ -216,6 +232,15 @@ export interface ControlClient extends grpc.Client {
   getService(argument: _skein_v1_GetServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Service__Output>): grpc.ClientUnaryCall;
   getService(argument: _skein_v1_GetServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Service__Output>): grpc.ClientUnaryCall;
   getService(argument: _skein_v1_GetServiceRequest, callback: grpc.requestCallback<_skein_v1_Service__Output>): grpc.ClientUnaryCall;
+  
+  GetStack(argument: _skein_v1_GetStackRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  GetStack(argument: _skein_v1_GetStackRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  GetStack(argument: _skein_v1_GetStackRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  GetStack(argument: _skein_v1_GetStackRequest, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  getStack(argument: _skein_v1_GetStackRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  getStack(argument: _skein_v1_GetStackRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  getStack(argument: _skein_v1_GetStackRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
+  getStack(argument: _skein_v1_GetStackRequest, callback: grpc.requestCallback<_skein_v1_StackView__Output>): grpc.ClientUnaryCall;
   
   GetTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Task__Output>): grpc.ClientUnaryCall;
   GetTask(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Task__Output>): grpc.ClientUnaryCall;
@@ -307,6 +332,15 @@ export interface ControlClient extends grpc.Client {
   listServices(argument: _skein_v1_ListServicesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListServicesResponse__Output>): grpc.ClientUnaryCall;
   listServices(argument: _skein_v1_ListServicesRequest, callback: grpc.requestCallback<_skein_v1_ListServicesResponse__Output>): grpc.ClientUnaryCall;
   
+  ListStacks(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  ListStacks(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  ListStacks(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  ListStacks(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  listStacks(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  listStacks(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  listStacks(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  listStacks(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_StackList__Output>): grpc.ClientUnaryCall;
+  
   ListTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   ListTasks(argument: _skein_v1_ListTasksRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
   ListTasks(argument: _skein_v1_ListTasksRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListTasksResponse__Output>): grpc.ClientUnaryCall;
@@ -397,6 +431,15 @@ export interface ControlClient extends grpc.Client {
   removeService(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   removeService(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   
+  RemoveStack(argument: _skein_v1_RemoveStackRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RemoveStack(argument: _skein_v1_RemoveStackRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RemoveStack(argument: _skein_v1_RemoveStackRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  RemoveStack(argument: _skein_v1_RemoveStackRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  removeStack(argument: _skein_v1_RemoveStackRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  removeStack(argument: _skein_v1_RemoveStackRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  removeStack(argument: _skein_v1_RemoveStackRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  removeStack(argument: _skein_v1_RemoveStackRequest, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
   RenewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RenewCertificate(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   RenewCertificate(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -419,6 +462,15 @@ export interface ControlClient extends grpc.Client {
   StreamTasks(argument: _skein_v1_StreamTasksRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
   streamTasks(argument: _skein_v1_StreamTasksRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
   streamTasks(argument: _skein_v1_StreamTasksRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_TaskSlice__Output>;
+  
+  SubmitRollout(argument: _skein_v1_SubmitRolloutRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  SubmitRollout(argument: _skein_v1_SubmitRolloutRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  SubmitRollout(argument: _skein_v1_SubmitRolloutRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  SubmitRollout(argument: _skein_v1_SubmitRolloutRequest, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  submitRollout(argument: _skein_v1_SubmitRolloutRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  submitRollout(argument: _skein_v1_SubmitRolloutRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  submitRollout(argument: _skein_v1_SubmitRolloutRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
+  submitRollout(argument: _skein_v1_SubmitRolloutRequest, callback: grpc.requestCallback<_skein_v1_SubmittedRollout__Output>): grpc.ClientUnaryCall;
   
   TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
   TryCreateService(argument: _skein_v1_CreateServiceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DryRun__Output>): grpc.ClientUnaryCall;
@@ -523,9 +575,13 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   GetOperation: grpc.handleUnaryCall<_skein_v1_GetOperationRequest__Output, _skein_v1_OperationView>;
   
+  GetRollout: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Rollout>;
+  
   GetSecret: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Secret>;
   
   GetService: grpc.handleUnaryCall<_skein_v1_GetServiceRequest__Output, _skein_v1_Service>;
+  
+  GetStack: grpc.handleUnaryCall<_skein_v1_GetStackRequest__Output, _skein_v1_StackView>;
   
   GetTask: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Task>;
   
@@ -547,6 +603,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListServices: grpc.handleUnaryCall<_skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse>;
   
+  ListStacks: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_StackList>;
+  
   ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
   
   MoveData: grpc.handleUnaryCall<_skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves>;
@@ -567,11 +625,15 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   RemoveService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
+  RemoveStack: grpc.handleUnaryCall<_skein_v1_RemoveStackRequest__Output, _skein_v1_Empty>;
+  
   RenewCertificate: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
   RotateNetworkKeys: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_Empty>;
   
   StreamTasks: grpc.handleServerStreamingCall<_skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice>;
+  
+  SubmitRollout: grpc.handleUnaryCall<_skein_v1_SubmitRolloutRequest__Output, _skein_v1_SubmittedRollout>;
   
   TryCreateService: grpc.handleUnaryCall<_skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun>;
   
@@ -608,8 +670,10 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   GetNetwork: MethodDefinition<_skein_v1_Reference, _skein_v1_Network, _skein_v1_Reference__Output, _skein_v1_Network__Output>
   GetNode: MethodDefinition<_skein_v1_Reference, _skein_v1_Node, _skein_v1_Reference__Output, _skein_v1_Node__Output>
   GetOperation: MethodDefinition<_skein_v1_GetOperationRequest, _skein_v1_OperationView, _skein_v1_GetOperationRequest__Output, _skein_v1_OperationView__Output>
+  GetRollout: MethodDefinition<_skein_v1_Reference, _skein_v1_Rollout, _skein_v1_Reference__Output, _skein_v1_Rollout__Output>
   GetSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Secret, _skein_v1_Reference__Output, _skein_v1_Secret__Output>
   GetService: MethodDefinition<_skein_v1_GetServiceRequest, _skein_v1_Service, _skein_v1_GetServiceRequest__Output, _skein_v1_Service__Output>
+  GetStack: MethodDefinition<_skein_v1_GetStackRequest, _skein_v1_StackView, _skein_v1_GetStackRequest__Output, _skein_v1_StackView__Output>
   GetTask: MethodDefinition<_skein_v1_Reference, _skein_v1_Task, _skein_v1_Reference__Output, _skein_v1_Task__Output>
   GetUnlockKey: MethodDefinition<_skein_v1_Empty, _skein_v1_UnlockKey, _skein_v1_Empty__Output, _skein_v1_UnlockKey__Output>
   ListConfigs: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListConfigsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListConfigsResponse__Output>
@@ -620,6 +684,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListOperations: MethodDefinition<_skein_v1_Empty, _skein_v1_OperationList, _skein_v1_Empty__Output, _skein_v1_OperationList__Output>
   ListSecrets: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListSecretsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListSecretsResponse__Output>
   ListServices: MethodDefinition<_skein_v1_ListServicesRequest, _skein_v1_ListServicesResponse, _skein_v1_ListServicesRequest__Output, _skein_v1_ListServicesResponse__Output>
+  ListStacks: MethodDefinition<_skein_v1_Empty, _skein_v1_StackList, _skein_v1_Empty__Output, _skein_v1_StackList__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
   MoveData: MethodDefinition<_skein_v1_MoveDataRequest, _skein_v1_DataMoves, _skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves__Output>
   PromoteService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
@@ -630,9 +695,11 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   RemoveNode: MethodDefinition<_skein_v1_RemoveNodeRequest, _skein_v1_Empty, _skein_v1_RemoveNodeRequest__Output, _skein_v1_Empty__Output>
   RemoveSecret: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RemoveService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  RemoveStack: MethodDefinition<_skein_v1_RemoveStackRequest, _skein_v1_Empty, _skein_v1_RemoveStackRequest__Output, _skein_v1_Empty__Output>
   RenewCertificate: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RotateNetworkKeys: MethodDefinition<_skein_v1_Empty, _skein_v1_Empty, _skein_v1_Empty__Output, _skein_v1_Empty__Output>
   StreamTasks: MethodDefinition<_skein_v1_StreamTasksRequest, _skein_v1_TaskSlice, _skein_v1_StreamTasksRequest__Output, _skein_v1_TaskSlice__Output>
+  SubmitRollout: MethodDefinition<_skein_v1_SubmitRolloutRequest, _skein_v1_SubmittedRollout, _skein_v1_SubmitRolloutRequest__Output, _skein_v1_SubmittedRollout__Output>
   TryCreateService: MethodDefinition<_skein_v1_CreateServiceRequest, _skein_v1_DryRun, _skein_v1_CreateServiceRequest__Output, _skein_v1_DryRun__Output>
   TryUpdateService: MethodDefinition<_skein_v1_UpdateServiceRequest, _skein_v1_DryRun, _skein_v1_UpdateServiceRequest__Output, _skein_v1_DryRun__Output>
   UpdateCluster: MethodDefinition<_skein_v1_UpdateClusterRequest, _skein_v1_Cluster, _skein_v1_UpdateClusterRequest__Output, _skein_v1_Cluster__Output>

@@ -3,6 +3,7 @@
 import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skein_v1_ServiceSpec__Output } from '../../skein/v1/ServiceSpec.ts';
 import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from '../../skein/v1/NodeForecast.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from '../../skein/v1/NodeVerdict.ts';
+import type { ObstacleKind as _skein_v1_ObstacleKind, ObstacleKind__Output as _skein_v1_ObstacleKind__Output } from '../../skein/v1/ObstacleKind.ts';
 
 export interface DryRun {
   'spec'?: (_skein_v1_ServiceSpec | null);
@@ -14,6 +15,8 @@ export interface DryRun {
   'omittedRefusals'?: (number);
   'notes'?: (string)[];
   'rival'?: (string);
+  'obstacleKind'?: (_skein_v1_ObstacleKind);
+  '_obstacleKind'?: "obstacleKind";
 }
 
 export interface DryRun__Output {
@@ -26,4 +29,6 @@ export interface DryRun__Output {
   'omittedRefusals': (number);
   'notes': (string)[];
   'rival': (string);
+  'obstacleKind'?: (_skein_v1_ObstacleKind__Output);
+  '_obstacleKind'?: "obstacleKind";
 }

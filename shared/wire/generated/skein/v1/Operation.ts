@@ -3,6 +3,7 @@
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from '../../skein/v1/Meta.ts';
 import type { OperationState as _skein_v1_OperationState, OperationState__Output as _skein_v1_OperationState__Output } from '../../skein/v1/OperationState.ts';
 import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from '../../skein/v1/MoveWork.ts';
+import type { Rollout as _skein_v1_Rollout, Rollout__Output as _skein_v1_Rollout__Output } from '../../skein/v1/Rollout.ts';
 import type { BackupDetails as _skein_v1_BackupDetails, BackupDetails__Output as _skein_v1_BackupDetails__Output } from '../../skein/v1/BackupDetails.ts';
 import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from '../../skein/v1/RestoreDetails.ts';
 import type { Long } from '@grpc/proto-loader';
@@ -22,9 +23,10 @@ export interface Operation {
   'failures'?: (number);
   'untidy'?: (string)[];
   'move'?: (_skein_v1_MoveWork | null);
+  'rollout'?: (_skein_v1_Rollout | null);
   'backup'?: (_skein_v1_BackupDetails | null);
   'restore'?: (_skein_v1_RestoreDetails | null);
-  'variant'?: "move"|"backup"|"restore";
+  'variant'?: "move"|"rollout"|"backup"|"restore";
 }
 
 export interface Operation__Output {
@@ -42,7 +44,8 @@ export interface Operation__Output {
   'failures': (number);
   'untidy': (string)[];
   'move'?: (_skein_v1_MoveWork__Output | null);
+  'rollout'?: (_skein_v1_Rollout__Output | null);
   'backup'?: (_skein_v1_BackupDetails__Output | null);
   'restore'?: (_skein_v1_RestoreDetails__Output | null);
-  'variant'?: "move"|"backup"|"restore";
+  'variant'?: "move"|"rollout"|"backup"|"restore";
 }

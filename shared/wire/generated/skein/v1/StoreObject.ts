@@ -12,6 +12,8 @@ import type { SiblingTask as _skein_v1_SiblingTask, SiblingTask__Output as _skei
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from '../../skein/v1/Certificate.ts';
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from '../../skein/v1/Issuers.ts';
 import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from '../../skein/v1/Operation.ts';
+import type { Stack as _skein_v1_Stack, Stack__Output as _skein_v1_Stack__Output } from '../../skein/v1/Stack.ts';
+import type { Release as _skein_v1_Release, Release__Output as _skein_v1_Release__Output } from '../../skein/v1/Release.ts';
 
 export interface StoreObject {
   'cluster'?: (_skein_v1_Cluster | null);
@@ -26,7 +28,9 @@ export interface StoreObject {
   'certificate'?: (_skein_v1_Certificate | null);
   'issuers'?: (_skein_v1_Issuers | null);
   'operation'?: (_skein_v1_Operation | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation";
+  'stack'?: (_skein_v1_Stack | null);
+  'release'?: (_skein_v1_Release | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release";
   '_sibling'?: "sibling";
 }
 
@@ -43,6 +47,8 @@ export interface StoreObject__Output {
   'certificate'?: (_skein_v1_Certificate__Output | null);
   'issuers'?: (_skein_v1_Issuers__Output | null);
   'operation'?: (_skein_v1_Operation__Output | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation";
+  'stack'?: (_skein_v1_Stack__Output | null);
+  'release'?: (_skein_v1_Release__Output | null);
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release";
   '_sibling'?: "sibling";
 }

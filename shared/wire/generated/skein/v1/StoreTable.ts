@@ -13,6 +13,8 @@ export const StoreTable = {
   STORE_TABLE_CERTIFICATE: 'STORE_TABLE_CERTIFICATE',
   STORE_TABLE_ISSUERS: 'STORE_TABLE_ISSUERS',
   STORE_TABLE_OPERATION: 'STORE_TABLE_OPERATION',
+  STORE_TABLE_STACK: 'STORE_TABLE_STACK',
+  STORE_TABLE_RELEASE: 'STORE_TABLE_RELEASE',
 } as const;
 
 export type StoreTable =
@@ -40,5 +42,9 @@ export type StoreTable =
   | 10
   | 'STORE_TABLE_OPERATION'
   | 11
+  | 'STORE_TABLE_STACK'
+  | 12
+  | 'STORE_TABLE_RELEASE'
+  | 13
 
 export type StoreTable__Output = typeof StoreTable[keyof typeof StoreTable]

@@ -24,8 +24,8 @@ import {
   removalAdvice,
   removalProblems,
   withRemovalAllowed,
-} from '../plan/files.ts';
-import type { Plan } from '../plan/plan.ts';
+} from './files.ts';
+import type { Plan } from './plan.ts';
 
 interface Sources {
   readonly api: Client;

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import type { Client } from '../../client/client.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import { type ClusterState, mountsOf, volumeLabels, type WantedStack } from '../model.ts';
-import { laterDataWarnings } from '../plan/files.ts';
-import { makePlan } from '../plan/plan.ts';
-import { planJson, planLines } from '../plan/text.ts';
+import { laterDataWarnings } from './files.ts';
+import { makePlan } from './plan.ts';
+import { planJson, planLines } from './text.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
 import { withFileChanges } from './file_changes.ts';
 

@@ -1,29 +1,32 @@
 // Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
+import { atNewestVersion } from '../../client/out_of_sequence.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
 import { type ClusterState, DEPENDS_ON_LABEL, dataMounts, dependenciesOf, without } from '../model.ts';
 import { usersOutside } from '../network_users.ts';
-import { modeOf } from '../plan/difference.ts';
+import { modeOf } from './difference.ts';
 import {
   domainOwners,
   isEntryPort,
   publishesEntryPort,
   withoutDomains,
   withoutDomainsOfOthers,
-} from '../plan/domains.ts';
-import { fixedPorts, portKey, predecessorsOf } from '../plan/order.ts';
-import type { Plan } from '../plan/plan.ts';
-import type { Step } from '../plan/step.ts';
-import { withUpdateSettings } from '../plan/updates.ts';
+} from './domains.ts';
+import { fixedPorts, portKey, predecessorsOf } from './order.ts';
+import type { Plan } from './plan.ts';
+import type { Step } from './step.ts';
+import { withUpdateSettings } from './updates.ts';
 import { callEach } from '../read_cluster.ts';
-import { atNewestVersion } from './apply.ts';
 import { hasNewImage, idsIn, requestOf } from './request.ts';
+
+type ObstacleKind = 'passing' | 'data' | 'no-room' | 'no-node';
 
 interface Forecast {
   readonly Warnings: readonly string[];
   readonly Waiting: number;
   readonly Obstacle: string;
+  readonly ObstacleKind?: ObstacleKind;
   /** The service of this stack whose database the step would serve too. */
   readonly Rival?: string;
 }
@@ -83,12 +86,13 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
     try {
       await tryInheritedHomes(api, step, plan);
-      const { Warnings, Waiting, Obstacle, Rival } = await tryOrders(step);
+      const { Warnings, Waiting, Obstacle, ObstacleKind, Rival } = await tryOrders(step);
+      const kind = ObstacleKind ?? kindFromOlder(Obstacle);
       warnings.push(...Warnings.map(named));
       if (Rival !== undefined) {
         problems.push(...rivalProblems(Rival, step, plan, named(Obstacle)));
-      } else if (Waiting > 0 && !Obstacle.startsWith('waiting')) {
-        (stopsDeploy(Obstacle, step, plan) ? problems : warnings).push(named(Obstacle));
+      } else if (Waiting > 0 && kind !== 'passing') {
+        (stopsDeploy(kind, step, plan) ? problems : warnings).push(named(Obstacle));
       }
     } catch (error) {
       if (!(error instanceof ApiError)) {
@@ -153,17 +157,23 @@ async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<v
 }
 
 /** A replica that waits already, for example for a dead node, must not keep new code from the others. */
-function stopsDeploy(obstacle: string, own: Step, { steps, removedFirst }: Plan): boolean {
+function stopsDeploy(kind: ObstacleKind, own: Step, { steps, removedFirst }: Plan): boolean {
   const moves = ({ changes }: Step) =>
     changes.some((change) => /^(?:Resources|Replicas|Placement|Mode)/.test(change));
   // Other steps may make room, but none makes a node meet a constraint.
   const mayMakeRoom = () =>
     removedFirst.length > 0 || own.action === 'replace' || steps.some((step) => step !== own && moves(step));
   return (
-    obstacle.startsWith('no suitable node') &&
-    (own.stored === undefined || moves(own)) &&
-    !(/insufficient|in use/.test(obstacle) && mayMakeRoom())
+    (own.stored === undefined || moves(own)) && (kind === 'no-node' || (kind === 'no-room' && !mayMakeRoom()))
   );
+}
+
+/** A leader before 1.2.0 sends only the text. */
+function kindFromOlder(obstacle: string): ObstacleKind {
+  if (obstacle.startsWith('no suitable node')) {
+    return /insufficient|in use/.test(obstacle) ? 'no-room' : 'no-node';
+  }
+  return obstacle.startsWith('waiting') ? 'passing' : 'data';
 }
 
 function forecast(api: Client, body: ServiceSpec, stored: Service | undefined): Promise<Forecast> {

@@ -12,8 +12,8 @@ import {
   volumeLabels,
   withVolumeLabels,
 } from '../model.ts';
-import { isEquivalent } from '../plan/difference.ts';
-import type { Step } from '../plan/step.ts';
+import { isEquivalent } from './difference.ts';
+import type { Step } from './step.ts';
 
 /** By kind and name, as in `secret shop_key`. For `files`, the image that carries them. */
 export type Ids = ReadonlyMap<string, string>;

@@ -1,25 +1,23 @@
-// Removes old releases, with the secrets, configs and images that only they need.
-import type { Client } from '../../client/client.ts';
+// Finds the old releases of a stack, with the secrets, configs and images that only they need. Pure.
+import { isGood } from '../../../shared/api/stack_history.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
 import { ownImages } from '../images.ts';
 import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
-import { removeUnlessUsed } from '../read_cluster.ts';
-import { isGood, releasesAmong, specsOf } from '../releases.ts';
+import { releasesAmong, specsOf } from '../releases.ts';
 
 /** The last good one stays besides. */
 const RELEASES_KEPT = 10;
 
 /** @param cluster as it was before the newest release @param newest its specs */
-export async function tidy(
-  api: Client,
+export function oldObjects(
   cluster: ClusterState,
   newest: readonly ServiceSpec[],
-): Promise<void> {
+): { readonly ids: readonly string[]; readonly imagePaths: readonly string[] } {
   const releases = releasesAmong(cluster.data.config);
   const old = releases.slice(RELEASES_KEPT - 1).filter((one) => one !== releases.find(isGood));
   if (old.length === 0) {
-    return;
+    return { ids: [], imagePaths: [] };
   }
   const kept = [
     ...newest,
@@ -31,17 +29,15 @@ export async function tidy(
     const used = new Set(kept.flatMap((spec) => dataNames(spec, kind)));
     return cluster.data[kind]
       .filter(({ Spec }) => Spec.Name.endsWith(`.${Spec.Labels?.[DIGEST_LABEL]}`) && !used.has(Spec.Name))
-      .map(({ ID }) => `/${kind}s/${ID}`);
+      .map(({ ID }) => ID);
   });
-  await removeUnlessUsed(api, [...unusedData, ...old.map(({ ID }) => `/configs/${ID}`)]);
-  // The managers guard the images of a release while it is stored.
-  await removeUnlessUsed(
-    api,
-    old
+  return {
+    ids: [...unusedData, ...old.map(({ ID }) => ID)],
+    imagePaths: old
       .flatMap((one) => specsOf(one).services)
       .flatMap(ownImagePaths)
       .filter((path) => !images.has(path)),
-  );
+  };
 }
 
 /** The API's paths of the images that a deploy has made for the service. */

@@ -1,0 +1,34 @@
+// Stacks and their rollouts in the Engine API, at /skein/stacks. docs/labels-and-calls.md lists the calls.
+import type { ReleaseSummary } from './stack_history.ts';
+
+export interface StackJson {
+  readonly Name: string;
+  /** The open rollout, or empty. */
+  readonly OperationID: string;
+  /** A rollout that is submitted now is refused. */
+  readonly Busy: boolean;
+  /** The newest. */
+  readonly Release?: ReleaseSummary;
+}
+
+export interface SubmittedJson {
+  readonly OperationID: string;
+  /** 0 if the rollout only waits for services. */
+  readonly Release: number;
+}
+
+export interface FaultJson {
+  /** `late`: the time limit came while the service was on its way. */
+  readonly Kind: 'refused' | 'failed' | 'late';
+  readonly Subject: string;
+  readonly Text: string;
+  /** The task whose log may explain it, or empty. */
+  readonly TaskID: string;
+}
+
+export interface RolloutJson {
+  readonly Stack: string;
+  readonly Faults: readonly FaultJson[];
+  /** It has failed, and the services run as before. */
+  readonly Undone: boolean;
+}

@@ -1,0 +1,12 @@
+// Original file: proto/stacks.proto
+
+
+export interface GetStackRequest {
+  'name'?: (string);
+  'isAwaited'?: (boolean);
+}
+
+export interface GetStackRequest__Output {
+  'name': (string);
+  'isAwaited': (boolean);
+}

@@ -1,0 +1,23 @@
+// Original file: proto/rollouts.proto
+
+export const RolloutPhase = {
+  ROLLOUT_PHASE_UNSPECIFIED: 'ROLLOUT_PHASE_UNSPECIFIED',
+  ROLLOUT_PHASE_SENDING: 'ROLLOUT_PHASE_SENDING',
+  ROLLOUT_PHASE_WATCHING: 'ROLLOUT_PHASE_WATCHING',
+  ROLLOUT_PHASE_CANARY: 'ROLLOUT_PHASE_CANARY',
+  ROLLOUT_PHASE_FINISHING: 'ROLLOUT_PHASE_FINISHING',
+} as const;
+
+export type RolloutPhase =
+  | 'ROLLOUT_PHASE_UNSPECIFIED'
+  | 0
+  | 'ROLLOUT_PHASE_SENDING'
+  | 1
+  | 'ROLLOUT_PHASE_WATCHING'
+  | 2
+  | 'ROLLOUT_PHASE_CANARY'
+  | 3
+  | 'ROLLOUT_PHASE_FINISHING'
+  | 4
+
+export type RolloutPhase__Output = typeof RolloutPhase[keyof typeof RolloutPhase]
