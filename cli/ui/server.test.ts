@@ -81,6 +81,18 @@ test('a read-only server refuses actions and shells', async () => {
   expect(daemon.asked).toEqual([]);
 });
 
+test("a stack's rollback obeys the rules of the other actions", async () => {
+  const rollback = { kind: 'rollback-stack', stack: 'shop', to: 1, after: 2 };
+  const { daemon, ask } = await bed();
+  for (const wrong of [{ stack: '../x' }, { to: 0 }, { after: '2' }]) {
+    expect(await ask('POST /api/action', { ...rollback, ...wrong })).toMatch(/^400/);
+  }
+  const readOnly = await bed({ isReadOnly: true });
+  expect(await readOnly.ask('POST /api/action', rollback)).toMatch(/^403/);
+  expect(await readOnly.ask('GET /api/rollback?stack=shop&to=1&after=2')).toMatch(/^403/);
+  expect([...daemon.asked, ...readOnly.daemon.asked]).toEqual([]);
+});
+
 test('scaling keeps the rest of the spec, and retries when the service changed meanwhile', async () => {
   const { daemon, ask } = await bed();
   const Spec = { Name: 'web', TaskTemplate: { Unknown: 1 }, Mode: { Replicated: { Replicas: 1 } } };

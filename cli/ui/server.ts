@@ -15,6 +15,7 @@ import { type SessionState, SOCKET_PROTOCOL } from '../../shared/api/ui_messages
 import { checkedId, jsonFields, Refusal, refusalOf } from './refusal.ts';
 import type { Sessions } from './sessions.ts';
 import { shellFeed } from './shell_feed.ts';
+import { readStackRollback, rollBackStack, showRollback } from './stack_rollback.ts';
 import { isOwnHost, isOwnOrigin, localPath, type Site } from './site.ts';
 
 /** A tab takes up to ten. */
@@ -183,11 +184,25 @@ export class PageServer {
         return api.get('/skein/figures/history', { query: { node: checkedId(query.get('node')) } });
       case 'GET api/releases':
         return readHistory(api, query.get('stack') ?? '');
+      case 'GET api/rollback': {
+        this.requireWritable();
+        const asked = {
+          stack: query.get('stack'),
+          to: Number(query.get('to')),
+          after: Number(query.get('after')),
+        };
+        return showRollback(api, readStackRollback(asked));
+      }
+      case 'GET api/operation':
+        return api.get(`/skein/operations/${checkedId(query.get('id'))}`);
       case 'POST api/action': {
         this.requireWritable();
-        const action = readAction(await readBody(request));
+        const body = await readBody(request);
+        const action = body['kind'] === 'rollback-stack' ? readStackRollback(body) : readAction(body);
         this.dependencies.onAction(request.socket.remoteAddress ?? '', Object.values(action).join(' '));
-        return { warnings: await perform(api, action) };
+        return action.kind === 'rollback-stack'
+          ? { warnings: [], operationId: await rollBackStack(api, action) }
+          : { warnings: await perform(api, action) };
       }
       default:
         throw new Refusal(404, 'page not found');

@@ -6,10 +6,31 @@ export type SessionState =
   /** `command` reaches the same daemon, for example `skein -H ssh://h1`. */
   | { readonly kind: 'signed-in'; readonly isReadOnly: boolean; readonly command: string };
 
-/** The body of `POST api/action`. These are all the changes that the page can make. */
+/** The body of `POST api/action`. With `StackRollback`, these are all the changes that the page can make. */
 export type Action =
   | { readonly kind: 'scale'; readonly id: string; readonly replicas: number }
   | { readonly kind: 'restart' | 'rollback' | 'drain' | 'activate'; readonly id: string };
+
+/** Another body of `POST api/action`. `GET api/rollback` takes the same fields, and answers with the plan. */
+export interface StackRollback {
+  readonly kind: 'rollback-stack';
+  readonly stack: string;
+  readonly to: number;
+  /** The newest release that the user has seen. */
+  readonly after: number;
+}
+
+export interface RollbackPlan {
+  readonly lines: readonly string[];
+  readonly warnings: readonly string[];
+  readonly problems: readonly string[];
+}
+
+export interface ActionResult {
+  readonly warnings: readonly string[];
+  /** Of a stack's rollback. */
+  readonly operationId?: string;
+}
 
 export interface LogLine {
   /** RFC 3339 with nine digits of the second, so that the order of the texts is the order in time. */

@@ -1,13 +1,21 @@
-// The releases of a stack, as `skein stack history` lists them.
-import type { ReleaseState, ReleaseSummary } from '../../shared/api/stack_history.ts';
+// The releases of a stack, as `skein stack history` lists them, and the way back to one.
+import { useState } from 'preact/hooks';
+import {
+  commitText,
+  isGood,
+  type ReleaseState,
+  type ReleaseSummary,
+} from '../../shared/api/stack_history.ts';
 import { ago } from '../../shared/formats/units.ts';
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useAnswer } from '../live/world.ts';
 import type { Health } from '../model/health.ts';
+import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
 import { Empty, Heading, Table } from '../parts/layout.tsx';
 import { Status } from '../parts/marks.tsx';
+import { RollbackPlanText, RollbackProgress } from '../parts/stack_rollback.tsx';
 
 const REFRESH_MS = 5_000;
 const TONES: Readonly<Record<ReleaseState, Health['tone']>> = {
@@ -21,13 +29,15 @@ const TONES: Readonly<Record<ReleaseState, Health['tone']>> = {
 
 export function StackHistoryPage({ name }: { readonly name: string }) {
   const now = useNow(REFRESH_MS);
+  const [operationId, setOperationId] = useState('');
   const { answer, trouble } = useAnswer<readonly ReleaseSummary[]>(
     `releases?stack=${encodeURIComponent(name)}`,
-    [Math.floor(now / REFRESH_MS)],
+    [Math.floor(now / REFRESH_MS), operationId],
   );
   return (
     <>
       <Heading title={`History of ${name}`} above={<a href={href('stacks')}>Stacks</a>} />
+      {operationId !== '' && <RollbackProgress operationId={operationId} />}
       <div class="card">
         {answer === undefined ? (
           <Empty>{trouble ?? 'Loading…'}</Empty>
@@ -39,13 +49,53 @@ export function StackHistoryPage({ name }: { readonly name: string }) {
               ['Release', ({ Release }) => Release],
               ['State', ({ State }) => <Status health={{ tone: TONES[State], word: State }} />],
               ['Created', ({ CreatedAt }) => ago(CreatedAt, now), 'extra'],
+              ['Author', ({ Author }) => Author, 'extra'],
+              ['Commit', commitText, 'extra'],
               ['Cause', ({ Cause }) => Cause, 'extra'],
               ['Changes', ({ Changes }) => Changes],
+              [
+                'Action',
+                (release) =>
+                  release !== answer[0] &&
+                  isGood(release) && (
+                    <RollbackButton
+                      key={release.ID}
+                      stack={name}
+                      to={release.Release}
+                      newest={answer[0]?.Release ?? 0}
+                      onBegun={setOperationId}
+                    />
+                  ),
+              ],
             ]}
           />
         )}
       </div>
       {/^[\w.-]+$/.test(name) && <CommandLine words={`stack history ${name}`} />}
     </>
+  );
+}
+
+interface RollbackProps {
+  readonly stack: string;
+  readonly to: number;
+  readonly newest: number;
+  readonly onBegun: (operationId: string) => void;
+}
+
+function RollbackButton({ stack, to, newest, onBegun }: RollbackProps) {
+  // The list goes on changing while the dialog shows its plan.
+  const [after, setAfter] = useState(newest);
+  return (
+    <ActionButton
+      verb="Roll back"
+      name={`${stack} to release ${to}`}
+      action={{ kind: 'rollback-stack', stack, to, after }}
+      words={`stack rollback --to ${to} ${stack}`}
+      onOpen={() => setAfter(newest)}
+      onDone={({ operationId = '' }) => onBegun(operationId)}
+    >
+      <RollbackPlanText stack={stack} to={to} after={after} />
+    </ActionButton>
   );
 }

@@ -1,7 +1,7 @@
 // A button that changes the cluster. It first says what will happen and shows the command line. A read-only page has none.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Action } from '../../shared/api/ui_messages.ts';
+import type { Action, ActionResult, StackRollback } from '../../shared/api/ui_messages.ts';
 import { call } from '../live/server.ts';
 import { useWorld } from '../live/world.ts';
 import { CommandLine } from './command_line.tsx';
@@ -9,9 +9,10 @@ import { CommandLine } from './command_line.tsx';
 interface ActionProps {
   readonly verb: string;
   readonly name: string;
-  readonly action: Action;
+  readonly action: Action | StackRollback;
   readonly words: string;
   readonly onOpen?: () => void;
+  readonly onDone?: (result: ActionResult) => void;
   readonly children: ComponentChildren;
 }
 
@@ -37,6 +38,7 @@ function Confirmation({
   action,
   words,
   children,
+  onDone,
   onClose,
 }: ActionProps & { readonly onClose: () => void }) {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -49,8 +51,10 @@ function Confirmation({
   const submit = (event: Event) => {
     event.preventDefault();
     setStep('working');
-    call<{ readonly warnings: readonly string[] }>('POST', 'action', action).then(
-      ({ warnings }) => {
+    call<ActionResult>('POST', 'action', action).then(
+      (result) => {
+        const { warnings } = result;
+        onDone?.(result);
         setStep('done');
         setNote(warnings.join(' '));
         if (warnings.length === 0) {
