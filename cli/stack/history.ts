@@ -24,7 +24,7 @@ const ALL = Object.keys(HEADERS) as readonly Column[];
 /** Between two columns, and the least width of a column with that gap. */
 const TABLE = { gap: 3, least: 10 };
 /** Cells. */
-const LEAST_ROOM = 12;
+const LEAST_ROOM = 11;
 
 export const command = defineCommand({
   usage: 'stack history [OPTIONS] [STACK]',
@@ -57,7 +57,7 @@ export const command = defineCommand({
 });
 
 /** The last column gets the room that is left. A narrow terminal has one column for the cause and the changes. */
-function fitting<R extends Row>(whole: readonly R[], width: number) {
+export function fitting<R extends Row>(whole: readonly R[], width: number) {
   const short = whole.map((row) => ({ ...row, Author: truncateText(String(row.Author), LEAST_ROOM) }));
   const roomBeside = (columns: readonly Column[]) =>
     columns.slice(0, -1).reduce((room, name) => {
