@@ -25,6 +25,7 @@ const LONGER = files([
   'upgrade',
   'volume_move',
   'stack',
+  'stack_daily',
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
   'worker/backup/restore_data.test.ts',
@@ -75,6 +76,7 @@ const PAIRED = files([
   'root_rotation',
   'secrets',
   'stack',
+  'stack_daily',
   'traefik',
   'ui',
   'ui_large',

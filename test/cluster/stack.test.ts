@@ -1,38 +1,20 @@
-// `skein stack` on three hosts. The tests have a stack each and mostly wait, so they run at the same time.
+// Deploys and rollbacks on three hosts. The tests have a stack each and mostly wait, so they run at the same time.
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { chmodSync, cpSync, readFileSync, rmSync } from 'node:fs';
-import { test as base, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { Docker, docker29 } from '../support/api/docker_client.ts';
 import { useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, lab, projectRoot, socketOf } from './support/lab.ts';
 import { hasServers, makeServerImages } from './support/server_images.ts';
-import { StackFolder } from './support/stack_folder.ts';
+import { BOX, compose, QUICK, test } from './support/stack_bed.ts';
+import type { StackFolder } from './support/stack_folder.ts';
 
 const WAIT_MS = 120_000;
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const cluster = useCluster({ managers: 1, workers: 2 });
-const test = base.extend<{ folder: StackFolder }>({
-  folder: async ({ onTestFinished }, use) => {
-    const folder = new StackFolder();
-    onTestFinished(() => folder.remove());
-    await use(folder);
-  },
-});
-
-const QUICK = { update_config: { monitor: '100ms' } };
-const BOX = {
-  image: 'web:1',
-  stop_signal: 'SIGKILL',
-  healthcheck: { test: ['CMD', 'true'], start_period: '1m', start_interval: '100ms' },
-  deploy: QUICK,
-};
-const compose = (services: object, rest: object = {}) => ({
-  'compose.yaml': JSON.stringify({ services, ...rest }),
-});
 
 async function trustLocalCa(folder: StackFolder): Promise<void> {
   folder.write({ 'root.pem': await folder.skein('domain ca') });
@@ -106,91 +88,6 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       expect(first + broken.stdout + broken.stderr + history).not.toContain('hush');
     },
   );
-
-  test('runs, executes, stops, starts and deploys single services, all without the name of the stack', async ({
-    folder,
-  }) => {
-    const project = (version: string) => {
-      const usual = { ...BOX, environment: { VERSION: version } };
-      const loop = (word: string) => ['sh', '-c', `echo ${word}; sleep 1; echo ${word} again; sleep 600`];
-      const db = { ...usual, command: loop('db'), volumes: ['data:/var/lib/mysql'], secrets: ['key'] };
-      const pinned = { ...QUICK, placement: { constraints: ['node.hostname==h3'] } };
-      const services = {
-        db: { ...db, deploy: pinned },
-        web: { ...usual, command: loop('web'), depends_on: ['db'], deploy: { ...QUICK, replicas: 2 } },
-        agent: { ...usual, command: loop('agent'), deploy: { ...QUICK, mode: 'global' } },
-        tools: { ...usual, profiles: ['tools'], secrets: ['own'], depends_on: ['db'] },
-      };
-      const secrets = { key: { file: 'key.txt' }, own: { file: 'own.txt' } };
-      return compose(services, { name: 'day', volumes: { data: {} }, secrets });
-    };
-    const shell = (words: string, script: string, input = '') =>
-      run('env', folder.words(`stack ${words} sh -c`, script), { mayFail: true, input });
-    const replicas = () => folder.skein('stack services --format {{.Name}}:{{.Replicas}}');
-    const remains = async () =>
-      [await folder.skein('service ls'), await folder.skein('secret ls')].join().match(/day_\S+-run-\S+/g);
-    folder.write({ ...project('1'), 'key.txt': 'sesame', 'own.txt': 'mine' });
-    await folder.skein('stack deploy');
-
-    expect(await shell('exec db', 'cat >/var/lib/mysql/row; exit 4', 'kept')).toMatchObject({ code: 4 });
-    expect(await shell('run db', 'cat - /run/secrets/key /var/lib/mysql/row; exit 3', 'in ')).toMatchObject({
-      code: 3,
-      stdout: 'in sesamekept',
-      stderr: expect.stringContaining('can only read it'),
-    });
-    expect((await folder.attempt('stack run db')).stderr).toContain('would be a second server');
-    expect(await folder.attempt('stack run web nonsense')).toMatchObject({ code: 127, stdout: '' });
-    const typed = ['env', ...folder.words('stack run web busybox tty')].join(' ');
-    expect((await run('script', ['-qec', typed, '/dev/null'])).stdout).toContain('/dev/pts/');
-    expect((await folder.attempt('restart day_db.1')).stderr).toContain(
-      '`skein stack restart --stack day db`',
-    );
-    await folder.skein('stack restart --stack day db');
-
-    await folder.skein('stack stop');
-    expect(await replicas()).toBe('day_agent:0/0 (stopped)\nday_db:0/0 (stopped)\nday_web:0/0 (stopped)\n');
-    expect((await folder.attempt('doctor')).stdout).not.toMatch(/day_(?:web|db|agent)/);
-    const lines = (await folder.skein('stack logs -t')).trimEnd().split('\n');
-    expect(lines.length).toBeGreaterThan(6);
-    expect(lines.map((line) => line.split(' ')[0])).toEqual(lines.map((line) => line.split(' ')[0]).sort());
-    expect(await shell('run db', 'echo -n " too" >>/var/lib/mysql/row')).toMatchObject({
-      code: 0,
-      stderr: '',
-    });
-    expect(await shell('run -e VERSION=x tools', 'cat /run/secrets/own; echo $VERSION')).toMatchObject({
-      stdout: 'minex\n',
-      stderr: expect.stringContaining('Starting day_db'),
-    });
-    expect(await remains()).toBeNull();
-    await folder.skein('stack start');
-    expect(await replicas()).toBe('day_agent:3/3\nday_db:1/1\nday_web:2/2\n');
-
-    const server = 'mkdir -p /tmp/own; echo served >/tmp/own/index.html; busybox httpd -f -p 81 -h /tmp/own';
-    const detached = await folder.skein('stack run -d -p 8391:81 tools sh -c', server);
-    expect(detached).toMatch(/^day_tools-run-\w+\n$/);
-    const fetch = ['curl', '-fsS', '-m', '5', '--noproxy', '*', `http://${addressOf('h2')}:8391`];
-    const answer = await eventually('the port of the command', WAIT_MS, () => lab.exec('client', fetch));
-    expect(answer.stdout).toBe('served\n');
-    await folder.skein(`service rm ${detached.trim()}`);
-
-    const client = spawn('env', folder.words('stack run tools sh -c', 'echo here; sleep 600'));
-    await once(client.stdout, 'data');
-    client.kill('SIGKILL');
-    folder.write(project('2'));
-    await folder.skein('stack deploy --no-deps --service web');
-    expect((await shell('exec --index 2 web', 'echo $VERSION')).stdout).toBe('2\n');
-    expect((await shell('exec day db', 'echo $VERSION; cat /var/lib/mysql/row')).stdout).toBe('1\nkept too');
-    expect(await folder.skein('stack history --format {{.Release}}')).toBe('2\n1\n');
-    if (isLong) {
-      await eventually(
-        'the command of the dead client goes',
-        WAIT_MS,
-        async () => (await remains()) === null,
-      );
-    }
-    await folder.skein('stack rm --volumes --yes');
-    expect(await folder.skein('service ls')).not.toContain('day_');
-  });
 
   test('ships files to a worker, keeps what the application wrote, and deletes data only when told', async ({
     folder,
@@ -421,25 +318,6 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect(await folder.skein('stack deploy')).toContain('nothing to change');
   });
 
-  test('fails a start that waits for a failed migration, which the doctor only notes after a rollback', async ({
-    folder,
-  }) => {
-    const write = (command: string) => {
-      const web = { ...BOX, depends_on: { migrate: { condition: 'service_completed_successfully' } } };
-      folder.write(compose({ migrate: { image: 'web:1', command }, web }, { name: 'late' }));
-    };
-    write('true');
-    await folder.skein('stack deploy');
-    write('false');
-    expect((await folder.attempt('stack deploy')).code).toBe(1);
-    await folder.skein('stack stop');
-    expect((await folder.attempt('stack start')).stderr).toContain('late_migrate failed');
-    await folder.skein('stack rollback');
-    expect((await folder.attempt('doctor')).stdout).toMatch(
-      /late_migrate\s+has\s+1\s+failing.*?rolled\s+back/s,
-    );
-  });
-
   test('swaps domains without a restart, and refuses one that is taken', async ({ folder }) => {
     const at = (hostname: string, domain: string) => ({
       ...BOX,
@@ -524,6 +402,46 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       /finds no image.*Nothing was changed/s,
     );
     expect(await folder.skein('stack rm --volumes --yes wrong')).toContain('Keeping the data of outer');
+  });
+
+  test('lets the cluster judge a detached release, undo a failed one, and wait at a canary', async ({
+    folder,
+  }) => {
+    const write = (V: string, labels: object = {}, more: object = {}) => {
+      const deploy = { ...QUICK, replicas: 2, labels };
+      folder.write(compose({ web: { ...BOX, environment: { V }, deploy }, ...more }));
+    };
+    const ends = (state: string) =>
+      eventually(`a release that is ${state}`, WAIT_MS, async () =>
+        (await folder.skein('stack history --format {{.State}} own')).startsWith(state),
+      );
+    write('1');
+    await folder.skein('stack deploy --detach own');
+    await ends('deployed');
+
+    write('2', {}, { bad: { image: 'web:1', restart: 'no', command: ['sh', '-c', 'echo no luck; exit 4'] } });
+    expect(await folder.attempt('stack deploy --rollback-on-failure own')).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/own_bad failed: .*\| no luck\nThe services run as before/s),
+    });
+    expect(await folder.skein('stack services --format {{.Name}} own')).toBe('own_web\n');
+    expect(await folder.skein('service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Env}} own_web')).toBe(
+      '[V=1]\n',
+    );
+    expect(await folder.skein('stack rollback own')).toContain('nothing to change');
+
+    for (const [verb, state] of [
+      ['abort', 'failed'],
+      ['promote', 'deployed'],
+    ] as const) {
+      write(verb, { 'skein.update.canary': '1' });
+      const advice = `service ${verb} own_web`;
+      expect(await folder.skein('stack deploy own')).toContain(`\`skein ${advice}\``);
+      await ends('deploying');
+      await folder.skein(advice, '--detach');
+      await ends(state);
+    }
+    expect(await folder.skein('stack history --format {{.Author}} own')).toMatch(/^(?:\S.*\n){5}$/);
   });
 
   test('goes on after a killed deploy, and lets two deploys take turns', async ({ folder }) => {

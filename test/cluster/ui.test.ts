@@ -107,7 +107,7 @@ describe('the web page', () => {
     await eventually("the end of the shell's command", 15_000, async () => !(await isBusy()));
   });
 
-  test('shows the history of a stack without its environment, and rolls it back', async () => {
+  test('shows the history of a stack, without its environment', async () => {
     const input = `services: {idle: {image: "${WEB_IMAGE}", scale: 0, network_mode: none, environment: [KEY=${SECRET}]}}`;
     await lab.exec('h2', ['skein', 'stack', 'deploy', '-c', '-', 'shop'], { input });
     const answer = page.waitForResponse(/api\/releases/);
@@ -126,19 +126,28 @@ describe('the web page', () => {
       'Modified',
       'OperationID',
     ]);
-    await lab.exec('h2', ['skein', 'stack', 'deploy', '-c', '-', 'shop'], {
-      input: input.replace(SECRET, 'other'),
-    });
-    await visit('Stacks', 'History of shop');
-    await page.getByRole('row', { name: /^3.*deployed/ }).waitFor();
-    await page.getByRole('row', { name: /^2/ }).getByRole('button', { name: 'Roll back' }).click();
+    await skein('service rm shop_idle');
+  });
+
+  test('shows the plan of a rollback of a stack, and then its result', async () => {
+    for (const value of [SECRET, 'other']) {
+      const input = `services: {idle: {image: "${WEB_IMAGE}", scale: 0, network_mode: none, environment: [KEY=${value}]}}`;
+      await lab.exec('h2', ['skein', 'stack', 'deploy', '-c', '-', 'desk'], { input });
+    }
+    await visit('Stacks', 'History of desk');
+    await click('button', 'Roll back');
     const dialog = page.getByRole('dialog');
     await dialog.getByText('Env: ~KEY').waitFor();
     expect(await dialog.textContent()).not.toContain(SECRET);
     await dialog.getByRole('button', { name: 'Roll back' }).click();
     await see('The rollback is done.');
-    expect(await skein('service inspect shop_idle')).toContain(SECRET);
-    await skein('service rm shop_idle');
+    expect(
+      (await skein('service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Env}} desk_idle')).stdout,
+    ).toContain(SECRET);
+    expect((await skein('stack history --format {{.Cause}} desk')).stdout).toBe(
+      'rollback to 1\ndeploy\ndeploy\n',
+    );
+    await skein('stack rm desk');
   });
 
   test('shows why an update stopped, and rolls it back', async () => {

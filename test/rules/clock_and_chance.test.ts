@@ -14,6 +14,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cli/completion/names.ts': 'the shell waits, so a completion has a time limit',
   'cli/man/main.ts': 'runs when the package is built',
   'cli/service/pretty.ts': 'prints ages for a person',
+  'cli/stack/rollout/upload.ts': 'names of the objects that hold new data for a while',
   'cli/stack/run.ts': 'names of one-off commands',
   'cli/ui/server.ts': 'pings browsers',
   'cli/ui/sessions.ts': 'tokens and keys of sessions',

@@ -81,7 +81,7 @@ it.each([
   };
   const simulation: Simulation = new Simulation({
     seed: 3,
-    life: false,
+    life: true,
     probes: false,
     faults: [],
     size: { managers: 3, workers: 1 },
@@ -157,6 +157,9 @@ it.each([
   };
 
   await simulation.comeUp();
+  for (const { plainContainers } of fleet.hosts) {
+    plainContainers.stopped = true;
+  }
   let isOver = false;
   const end = () => {
     isOver = true;
