@@ -7,10 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { POLICY_PREFIX } from '../../shared/container/host_access.ts';
+import { RESTIC } from './backups/bed.ts';
 import { Cluster, type Layout, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
 import { type Host, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
+import { useRsyncGate } from './support/rsync_gate.ts';
 import { service } from './support/services.ts';
 import { domainReaches } from './support/traffic.ts';
 
@@ -136,7 +138,7 @@ function useRelease(commit: string, layout: Layout) {
     await isBack(leader);
   };
 
-  const oldSkein = (line: string, input: string) =>
+  const oldSkein = (line: string, input = '') =>
     run(join(old, 'bin/skein'), ['-H', `unix://${socketOf('h1')}`, ...line.split(' ')], { input });
 
   return { cluster, upgrade, containersOf, loseLeadership, oldSkein };
@@ -316,6 +318,7 @@ describe.runIf(isLong && hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_
 });
 
 describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, () => {
+  const gate = useRsyncGate('slow');
   const { cluster, upgrade, containersOf, loseLeadership, oldSkein } = useRelease(RELEASE_1_1_0, {
     managers: 3,
     workers: 1,
@@ -327,7 +330,9 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     'note' in JSON.parse(readFileSync(join(volumeOn(host, name), 'volume.json'), 'utf8'));
   const create = async (name: string, host: Host, mount: string): Promise<void> => {
     const where = `--constraint node.hostname==${host} --mount ${mount},dst=/data`;
-    await skein('h1', `service create -d --no-resolve-image --name ${name} ${where} ${WEB_IMAGE}`);
+    // Each volume in a backup takes seconds.
+    const quick = `--stop-signal SIGKILL${name === 'db' ? '' : ' --label skein.backup=false'}`;
+    await skein('h1', `service create -d --no-resolve-image --name ${name} ${where} ${quick} ${WEB_IMAGE}`);
     await cluster.whole(name, 1);
     await skein('h1', `exec ${name}.1 touch /data/row`);
   };
@@ -346,7 +351,70 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     );
   };
 
-  it('data moves between old and new nodes, and gets its marks without a restart', async () => {
+  const deploySite = `stack deploy --project-directory ${emptyFolder} -c - site`;
+  const siteFile = (V: string) => {
+    const deploy = { update_config: { monitor: '100ms' } };
+    return JSON.stringify({
+      services: { web: { image: WEB_IMAGE, environment: { V }, stop_signal: 'SIGKILL', deploy } },
+    });
+  };
+
+  /** The move cannot end until the gate opens. Its source is the worker, which is upgraded last. */
+  async function beginSlowMove(target: Host): Promise<void> {
+    await create('slow', worker, 'src=slow');
+    await skein('h1', `service update -d --constraint-rm node.hostname==${worker} slow`);
+    await oldSkein(`volume move -d slow ${target}`);
+    await gate.reached();
+  }
+
+  async function expectSlowMoveEnds(target: Host): Promise<void> {
+    const listed = (await skein(target, 'operation ls --format {{.ID}},{{.State}},{{.Subject}}')).stdout;
+    const [, id] = /^(\w+),running,slow to/m.exec(listed) ?? expect.fail(listed);
+    gate.open();
+    expect((await skein(target, `operation follow ${id}`)).stdout).toContain(`slow to ${target}: done`);
+    await expect.poll(() => cluster.runsOn(target, 'slow')).toBe(true);
+    await skein(target, 'exec slow.1 test -e /data/row');
+  }
+
+  /** @param host of this release */
+  async function expectRefusals(host: Host, older: readonly Host[]): Promise<void> {
+    const words = ['-H', `unix://${socketOf(host)}`, ...deploySite.split(' ')];
+    const { code, stderr } = await run(`${projectRoot}bin/skein`, words, {
+      input: siteFile('new'),
+      mayFail: true,
+    });
+    expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`upgrade (${older.join('|')}) `))]);
+    await expect(skein(host, 'stack stop site')).rejects.toThrow(/upgrade/);
+  }
+
+  async function expectBackup(host: Host): Promise<void> {
+    const keys = join(gate.folder, 'backup.env');
+    writeFileSync(keys, 'RESTIC_PASSWORD=sesame-1\nSKEIN_PASSPHRASE=sesame-2\n');
+    await skein(host, `backup set --keys-file ${keys} --schedule @yearly ${gate.folder}/backups`);
+    expect((await skein(host, 'backup now')).stdout).toContain('Saved volume rows');
+  }
+
+  /** Each rollback returns to the release before the newest, so the two commands undo each other. */
+  async function expectRollbacks(): Promise<void> {
+    // Each host has imported the image by itself, and the releases name that of h1.
+    const newSkein = (line: string) => skein('h1', line);
+    const causes = ['deploy', 'deploy', 'deploy'];
+    for (const [command, release, V] of [
+      [newSkein, 2, '2'],
+      [oldSkein, 3, '3'],
+      [newSkein, 4, '2'],
+    ] as const) {
+      await command('stack rollback site');
+      expect((await newSkein('exec site_web.1 busybox env')).stdout).toContain(`V=${V}\n`);
+      causes.unshift(`rollback to ${release}`);
+      const history = causes.map((cause, at) => `${causes.length - at}:${cause}\n`).join('');
+      for (const reader of [newSkein, oldSkein]) {
+        expect((await reader('stack history --format {{.Release}}:{{.Cause}} site')).stdout).toBe(history);
+      }
+    }
+  }
+
+  it('moves and releases go on between old and new nodes, and data gets its marks without a restart', async () => {
     onTestFailed(() => cluster.showLogs());
     const old = await cluster.leader();
     const [first = old, second = old] = cluster.managers.filter((host) => host !== old);
@@ -363,17 +431,32 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await skein('h1', 'exec shop_mq.1 busybox cp /etc/hostname /db/name');
     const inStack = await containersOf('shop_mq');
     const before = [await containersOf('db'), await containersOf('files')];
+    await oldSkein(deploySite, siteFile('1'));
+    await oldSkein(deploySite, siteFile('2'));
+    await beginSlowMove(second);
 
     await upgrade(first);
     await skein(first, `volume move moved ${first}`);
+    await expectRefusals(first, [old, second]);
     await upgrade(second);
     await loseLeadership(old, first);
     await skein(first, `volume move moved ${second}`);
+    await expectRefusals(first, [old]);
+    const hooked = `service update -d --container-label-add skein.post-start=[{"command":["true"]}] db`;
+    await expect(skein(first, hooked)).rejects.toThrow(/upgrade/);
+    await oldSkein(deploySite, siteFile('3'));
+    if (existsSync(RESTIC)) {
+      await expectBackup(first);
+    }
+    // A manager ends when it cannot apply an entry.
+    expect((await logOf(old)).filter((line) => line.includes('the manager ended'))).toEqual([]);
     expect([isMarked(first, 'rows'), isMarked(second, 'moved')]).toEqual([false, false]);
 
     await upgrade(old);
     await expect.poll(() => [isMarked(first, 'rows'), isMarked(second, 'idle')]).toEqual([true, true]);
     await expect.poll(() => existsSync(join(stateOf(first), 'data-marks.json'))).toBe(true);
+    await expectSlowMoveEnds(second);
+    await expectRollbacks();
     await skein(first, `volume move moved ${worker}`);
     await upgrade(worker);
     await expect.poll(() => isMarked(worker, 'moved')).toBe(true);
