@@ -19,6 +19,8 @@ it(`no command and no advice loses a row in ${SEEDS} histories from seed ${FROM}
     givenUp: 0,
     backups: 0,
     restores: 0,
+    rollouts: 0,
+    undone: 0,
     restoredStates: 0,
     adviceTaken: 0,
   };

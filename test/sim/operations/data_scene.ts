@@ -61,7 +61,7 @@ export class DataScene {
     };
     const played = (async () => {
       for (const application of APPLICATIONS.filter(({ source }) => NAMES.includes(source))) {
-        await day.services.deploy(application, ['node.role==worker']);
+        await day.services.deploy('docker', application, ['node.role==worker']);
       }
       await day.backups.set();
       await this.untilServed();

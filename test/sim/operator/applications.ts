@@ -78,7 +78,7 @@ export function servicesOf(view: ReadView, { image }: Application): readonly Ser
     .sort((a, b) => a.meta.version - b.meta.version);
 }
 
-export function stackOf({ spec }: Service): string {
+export function stackOf({ spec }: Pick<Service, 'spec'>): string {
   return spec.labels[STACK_LABEL] ?? '';
 }
 

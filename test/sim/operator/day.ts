@@ -2,6 +2,7 @@
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
+import type { Random } from '../../../shared/random.ts';
 import { applyFault } from '../faults/apply_fault.ts';
 import { faultLine } from '../faults/faults.ts';
 import type { Host } from '../machine/host.ts';
@@ -10,13 +11,15 @@ import { type Application, constraintsOf } from './applications.ts';
 import { BackupCommands } from './backup_commands.ts';
 import { HostCommands } from './host_commands.ts';
 import type { Account } from './ledger.ts';
-import { ServiceCommands } from './service_commands.ts';
+import { type Client, ServiceCommands } from './service_commands.ts';
+import { StackCommands } from './stack_commands.ts';
 import { StateCommands } from './state_commands.ts';
 import { pick, type Step, type StepKind } from './steps.ts';
 import type { Terminal } from './terminal.ts';
 import { VolumeCommands } from './volume_commands.ts';
 
 interface Choice extends Step {
+  readonly client: Client;
   readonly application: Application;
   /** Of its data. */
   readonly name: string;
@@ -27,21 +30,26 @@ interface Choice extends Step {
 
 /** The first servers have written rows by then. */
 const MORNING_MS = 2_500;
+const DOCKER_SHARE = 0.35;
 
 export class Day {
   readonly terminal: Terminal;
   readonly applications: readonly Application[];
+  readonly stacks: StackCommands;
   readonly services: ServiceCommands;
   readonly volumes: VolumeCommands;
   readonly hosts: HostCommands;
   readonly state: StateCommands;
   readonly backups: BackupCommands;
   adviceTaken = 0;
+  private readonly clients: Random;
 
   constructor(terminal: Terminal, applications: readonly Application[]) {
     this.terminal = terminal;
     this.applications = applications;
-    this.services = new ServiceCommands(terminal);
+    this.clients = terminal.simulation.world.random('clients');
+    this.stacks = new StackCommands(terminal);
+    this.services = new ServiceCommands(terminal, this.stacks);
     this.volumes = new VolumeCommands(terminal);
     this.hosts = new HostCommands(terminal);
     this.backups = new BackupCommands(terminal);
@@ -49,7 +57,12 @@ export class Day {
   }
 
   get counts() {
-    return { ...this.backups.counts, restoredStates: this.state.restored, adviceTaken: this.adviceTaken };
+    return {
+      ...this.backups.counts,
+      ...this.stacks.counts,
+      restoredStates: this.state.restored,
+      adviceTaken: this.adviceTaken,
+    };
   }
 
   async begin(): Promise<void> {
@@ -57,7 +70,11 @@ export class Day {
     const random = world.random('morning');
     for (const application of this.applications) {
       const host = pick(fleet.hosts, Math.floor(random.next() * 60));
-      await this.services.deploy(application, random.next() < 0.4 ? [`node.hostname==${host?.name}`] : []);
+      await this.services.deploy(
+        'docker',
+        application,
+        random.next() < 0.4 ? [`node.hostname==${host?.name}`] : [],
+      );
     }
     await this.backups.set();
     await this.terminal.sleep(MORNING_MS);
@@ -80,17 +97,21 @@ export class Day {
     const host = pick(fleet.hosts, step.where);
     if (application !== undefined && name !== undefined && host !== undefined) {
       const holder = ledger.holderOf(ledger.of(name)) ?? host;
-      await this.actions[step.kind]({ ...step, application, name, host, holder });
+      const client = this.clients.next() < DOCKER_SHARE ? 'docker' : 'skein';
+      await this.actions[step.kind]({ ...step, client, application, name, host, holder });
     }
     await this.terminal.sleep(step.pauseMs);
   }
 
   private readonly actions: Readonly<Record<StepKind, (choice: Choice) => unknown>> = {
-    deploy: ({ application, dice }) => this.services.deploy(application, dice < 0.5 ? [] : undefined),
-    'deploy-elsewhere': ({ application, host, dice }) =>
-      this.services.deploy(application, [`node.hostname${dice < 0.7 ? '==' : '!='}${host.containers.name}`]),
-    rename: ({ application }) => this.services.rename(application),
-    'second-stack': ({ application }) => this.services.deployTwice(application),
+    deploy: ({ client, application, dice }) =>
+      this.services.deploy(client, application, dice < 0.5 ? [] : undefined),
+    'deploy-elsewhere': ({ client, application, host, dice }) =>
+      this.services.deploy(client, application, [
+        `node.hostname${dice < 0.7 ? '==' : '!='}${host.containers.name}`,
+      ]),
+    rename: ({ client, application }) => this.services.rename(client, application),
+    'second-stack': ({ client, application }) => this.services.deployTwice(client, application),
     scale: async ({ application, name, dice }) => {
       const service = await this.services.find(application);
       const replicas = dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2;
@@ -100,21 +121,21 @@ export class Day {
         .some(({ copy }) => copy?.writers.some((writer) => writer.service === service?.spec.name));
       return service && this.services.scale(service.spec.name, hasData ? replicas : Math.min(1, replicas));
     },
-    rollback: ({ application }) => this.services.rollBack(application),
+    rollback: ({ client, application }) => this.services.rollBack(client, application),
     'constraint-add': async ({ application, host, holder }) => {
       const service = host === holder ? undefined : await this.services.find(application);
       const added = [`node.hostname==${host.containers.name}`];
       return service && this.services.changeConstraints(service.spec.name, added, constraintsOf(service));
     },
-    'stack-rm': ({ application }) => this.services.removeStack(application),
+    'stack-rm': ({ client, application }) => this.services.removeStack(client, application),
     prune: ({ host, holder, dice }) => this.volumes.prune(dice < 0.7 ? holder : host),
     tidy: () => this.volumes.tidy(),
     move: ({ name, host, dice }) =>
       dice < 0.1 ? this.volumes.cancelMove(name) : this.volumes.move(name, host.nodeId),
     release: ({ name }) => this.volumes.release([name]),
-    'volume-rm': async ({ application, name, dice }) => {
+    'volume-rm': async ({ client, application, name, dice }) => {
       if (dice < 0.5) {
-        await this.services.removeStack(application);
+        await this.services.removeStack(client, application);
         await this.terminal.sleep(2_000 * dice);
       }
       return isFolder(name) || this.volumes.remove(name);

@@ -24,10 +24,11 @@ export async function endDay(day: Day): Promise<void> {
   terminal.log('faults are over');
   await day.bringAllBack();
   await hosts.activateAll();
+  await day.stacks.awaitAll();
   for (const application of day.applications) {
     const mode = (await day.services.find(application))?.spec.mode;
     if (mode?.kind !== 'replicated' || mode.replicas < application.names.length) {
-      await day.services.deploy(application);
+      await day.services.deploy('docker', application);
     }
   }
   const waits = () => {

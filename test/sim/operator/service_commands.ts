@@ -2,38 +2,55 @@
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { localContext } from '../machine/agent_process.ts';
 import { type Application, constraintsOf, dataOf, servicesOf, specOf, stackOf } from './applications.ts';
+import type { StackCommands } from './stack_commands.ts';
 import type { Ending, Terminal } from './terminal.ts';
+
+/** `skein` submits a rollout, and `docker` sends the specs itself. */
+export type Client = 'skein' | 'docker';
 
 export class ServiceCommands {
   private readonly terminal: Terminal;
+  private readonly stacks: StackCommands;
   private version = 0;
 
-  constructor(terminal: Terminal) {
+  constructor(terminal: Terminal, stacks: StackCommands) {
     this.terminal = terminal;
+    this.stacks = stacks;
   }
 
   /** @param constraints those of the file; absent: the same as before */
-  async deploy(application: Application, constraints?: readonly string[]): Promise<Ending> {
+  async deploy(client: Client, application: Application, constraints?: readonly string[]): Promise<void> {
     const service = await this.find(application);
     const spec = this.nextSpec(application, service, { ...(constraints && { constraints }) });
     const text = `stack deploy: ${spec.name} [${spec.task.placement?.constraints.join()}]`;
-    return service === undefined ? this.create(text, spec) : this.update(text, service, spec);
+    if (client === 'skein') {
+      await this.stacks.rollOut(text, spec, service);
+    } else {
+      await (service === undefined ? this.create(text, spec) : this.update(text, service, spec));
+    }
   }
 
-  /** A deploy with `--prune` removes the old service first, and does not wait for its tasks. */
-  async rename(application: Application): Promise<void> {
+  /** A deploy with `--prune` removes the old service first. `docker` does not wait for its tasks. */
+  async rename(client: Client, application: Application): Promise<void> {
     const service = await this.find(application);
-    if (service !== undefined && (await this.removeService(service)) === 'done') {
-      const spec = this.nextSpec(application, service, { service: `${application.name}${this.version}` });
-      await this.create(`stack deploy --prune: ${spec.name}`, spec);
+    if (service === undefined) {
+      return;
+    }
+    const spec = this.nextSpec(application, service, { service: `${application.name}${this.version}` });
+    const text = `stack deploy --prune: ${spec.name}`;
+    if (client === 'skein') {
+      await this.stacks.rollOut(text, spec, service);
+    } else if ((await this.removeService(service)) === 'done') {
+      await this.create(text, spec);
     }
   }
 
   /** The same file under another stack's name, while the first stack still runs. */
-  async deployTwice(application: Application): Promise<void> {
+  async deployTwice(client: Client, application: Application): Promise<void> {
     const stack = `stack${this.version}`;
     const spec = this.nextSpec(application, undefined, { stack, service: `${stack}_${application.name}` });
-    await this.create(`stack deploy ${stack}`, spec);
+    const text = `stack deploy ${stack}`;
+    await (client === 'skein' ? this.stacks.rollOut(text, spec, undefined) : this.create(text, spec));
   }
 
   async scale(name: string, replicas: number): Promise<void> {
@@ -44,9 +61,12 @@ export class ServiceCommands {
     }
   }
 
-  async rollBack(application: Application): Promise<void> {
+  async rollBack(client: Client, application: Application): Promise<void> {
     const service = await this.find(application);
-    if (service !== undefined) {
+    const released = client === 'skein' ? service && this.stacks.previousSpec(service) : undefined;
+    if (released !== undefined) {
+      await this.stacks.rollOut(`stack rollback: ${released.name}`, released, service);
+    } else if (service !== undefined) {
       await this.update(`service rollback ${service.spec.name}`, service, service.spec, {
         rollback: 'previous',
       });
@@ -71,8 +91,9 @@ export class ServiceCommands {
   }
 
   /** Without `--volumes`. */
-  async removeStack(application: Application): Promise<void> {
+  async removeStack(client: Client, application: Application): Promise<void> {
     for (const service of servicesOf(await this.terminal.view(), application)) {
+      await (client === 'skein' && this.stacks.remove(stackOf(service)));
       await this.removeService(service);
     }
   }
