@@ -454,7 +454,11 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
 
     await upgrade(old);
     await expect.poll(() => [isMarked(first, 'rows'), isMarked(second, 'idle')]).toEqual([true, true]);
-    await expect.poll(() => existsSync(join(stateOf(first), 'data-marks.json'))).toBe(true);
+    const notes = join(stateOf(first), 'data-marks.json');
+    // The notes of folders have a path as their key.
+    await expect
+      .poll(() => existsSync(notes) && readFileSync(notes, 'utf8'))
+      .toEqual(expect.stringContaining('"/'));
     await expectSlowMoveEnds(second);
     await expectRollbacks();
     await skein(first, `volume move moved ${worker}`);
