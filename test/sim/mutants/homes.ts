@@ -91,8 +91,8 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     hasOperator: true,
     breakIt: () =>
       patch(DataMarks.prototype, 'judge', (original) => {
-        return function judge(this: DataMarks, expected: object) {
-          return Reflect.apply(original, this, [{ ...expected, accepts: 'any' }]);
+        return async function judge(this: DataMarks, expected: object) {
+          return { ...(await Reflect.apply(original, this, [expected])), trouble: undefined };
         } as Method;
       }),
   },
