@@ -109,7 +109,7 @@ export function afterFailure(
   stored: RolloutOperation,
   found: readonly RolloutFault[],
 ): RolloutOperation {
-  const { stack, releaseId, phase, since, isUndoing } = stored.rollout;
+  const { stack, releaseId, phase, since, isUndoing, watched } = stored.rollout;
   if (isUndoing) {
     return afterFinish(tx, notUndone(stored, found));
   }
@@ -118,7 +118,9 @@ export function afterFailure(
     .map((fault) => ({ ...fault, text: beginningOf(fault.text, FAULTS.length) }));
   const operation = withRollout(stored, { faults });
   const plan = releaseId === '' ? undefined : planOf(tx, operation);
-  if (!plan?.rollsBackOnFailure || phase === 'finishing') {
+  // `docker stack rm` removes the services before the release, and none of them may come back.
+  const isDismantled = watched.some(({ name }) => tx.byName('service', name).length === 0);
+  if (!plan?.rollsBackOnFailure || phase === 'finishing' || isDismantled) {
     return afterFinish(tx, operation);
   }
   dropPlan(tx, stack, operation.id);

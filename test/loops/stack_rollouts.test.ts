@@ -233,6 +233,14 @@ it('rolls the whole stack back with its ports and networks, and runs no job agai
   expect(loops.service('s_job').runs).toHaveLength(2);
 });
 
+it('brings nothing back if a person has removed a service of the rollout', async () => {
+  await deploy([spec('web', 'v1')]);
+  await deploy([spec('web', 'slow')], { rollsBackOnFailure: true }, 1_000);
+  await loops.remove('s_web');
+  await loops.clock.advance(10_000);
+  expect([history(), services()]).toEqual([['failed', 'deployed'], []]);
+});
+
 it('on the way back, a folder that has become data stays data', async () => {
   const shipping = (image: string, labels: Record<string, string>) => {
     const mount = { type: 'volume', source: 's_site', target: '/site', readOnly: false } as const;
