@@ -89,7 +89,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     await gate.reached();
     const paused = count();
     const { ID, Author } = await lastOperation(cluster, other);
-    expect(Author).toMatch(/^uid 0/);
+    expect(Author).toMatch(/^root/);
     await cluster.on(other).call('POST', `/skein/operations/${ID}/cancel`);
     expect(await backup).toMatch(/^1 .*cancelled it/s);
     await expect.poll(count, WAIT).toBeGreaterThan(paused);

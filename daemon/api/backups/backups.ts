@@ -7,7 +7,7 @@ import { type Fields, fieldOf } from '../../../shared/json_fields.ts';
 import type { BeginRequest } from '../../../shared/protocol/backup.ts';
 import type { Backups } from '../../backup/backups.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { CLIENT_HEADER, clientName } from '../client_name.ts';
+import { CLIENT_HEADER, authorName } from '../client_name.ts';
 import { type Followed, followNode } from '../remote/follow_node.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
@@ -42,7 +42,7 @@ export function resticRoutes(
     }
     const path = `${request.routeOptions.url}?forwarded=1`;
     return followNode(node.openChannel(leaderNodeId), path, sent, followed, {
-      [CLIENT_HEADER]: clientName(request.raw),
+      [CLIENT_HEADER]: authorName(request.raw),
     });
   };
 
@@ -52,7 +52,7 @@ export function resticRoutes(
   // The leader only begins the operation. This daemon follows it, so that the answer outlives an election.
   const operation = (wishOf: (fields: Fields) => BeginRequest['wish']) =>
     here(async (fields, followed, request) => {
-      const author = clientName(request.raw);
+      const author = authorName(request.raw);
       const begin = () => backups().begin({ wish: wishOf(fields), author }, followed);
       const result = await askLeader(begin, { ...Object(request.body), Detach: true }, followed, request);
       const id = fieldOf(result, 'Operation');

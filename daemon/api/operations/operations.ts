@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { OperationJson } from '../../../shared/api/operations.ts';
 import type { OperationView } from '../../../shared/protocol/operations.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { clientName } from '../client_name.ts';
+import { authorName } from '../client_name.ts';
 import { callContext, parameter, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
 
@@ -30,7 +30,7 @@ export function operationRoutes(app: FastifyInstance, { node }: ClusterBackend):
     const control = node.control();
     const context = callContext(reply);
     await control
-      .cancelOperation({ ref: parameter(request, 'id'), author: clientName(request.raw) }, context)
+      .cancelOperation({ ref: parameter(request, 'id'), author: authorName(request.raw) }, context)
       .catch(nameOldLeader(WHAT, control, context));
     return reply.code(204).send();
   });

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { bytesPerSecond } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMoves } from '../../../shared/protocol/data.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { clientName } from '../client_name.ts';
+import { authorName } from '../client_name.ts';
 import { body, callContext, parameter } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
 
@@ -20,7 +20,7 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
           name: asked.string('Name'),
           from: asked.string('From'),
           to: asked.string('To'),
-          author: clientName(request.raw),
+          author: authorName(request.raw),
         },
         context,
       )
@@ -32,7 +32,7 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
     const drainMs = Math.round(body(request, 'Drain').optionalDurationMs('Deadline') ?? DEFAULT_DRAIN_MS);
     return control
       .moveData(
-        { name: '', from: parameter(request, 'id'), to: '', drainMs, author: clientName(request.raw) },
+        { name: '', from: parameter(request, 'id'), to: '', drainMs, author: authorName(request.raw) },
         context,
       )
       .then(writeMoves, nameOldLeader(WHAT, control, context));
@@ -46,7 +46,7 @@ export function dataMoveRoutes(app: FastifyInstance, { node }: ClusterBackend): 
   app.delete('/skein/volumes/moves/:name', async (request, reply) => {
     const [control, context] = [node.control(), callContext(reply)];
     await control
-      .cancelDataMove({ ref: parameter(request, 'name'), author: clientName(request.raw) }, context)
+      .cancelDataMove({ ref: parameter(request, 'name'), author: authorName(request.raw) }, context)
       .catch(nameOldLeader(WHAT, control, context));
     return reply.code(204).send();
   });
