@@ -256,6 +256,8 @@ export interface Task extends ObjectMeta {
   readonly Replaces?: string;
   readonly BlockedBy?: string;
   readonly WaitsForData?: boolean;
+  /** Its health check has failed. */
+  readonly Unhealthy?: boolean;
   /** What its node could not give as the spec asks. */
   readonly Warning?: string;
   readonly Paused?: boolean;

@@ -74,7 +74,7 @@ function taskRow(task: Task, name: string, node: string, noTrunc: boolean, now: 
   const image = task.Spec.ContainerSpec.Image;
   const error = status.Err ?? '';
   // Docker's width would cut off all that a health check said. The node has bounded that line.
-  const isWhole = noTrunc || error.includes('unhealthy container: ');
+  const isWhole = noTrunc || task.Unhealthy === true;
   const when = ago(status.Timestamp, now).toLowerCase();
   return {
     ID: noTrunc ? task.ID : shortId(task.ID),

@@ -96,6 +96,7 @@ function textAfterSpec(task: Task, resources: string, networks: ReadonlyMap<Id, 
     member('BlockedBy', task.status.blockedBy) +
     // Not in Docker: the task does not serve, and `Status.Err` names the node that it waits for.
     member('WaitsForData', waitsForData(task) || undefined) +
+    member('Unhealthy', task.status.unhealthy) +
     // Not in Docker: what its node could not give as the spec asks.
     member('Warning', task.status.errorCode === RUNS_WITH_WARNING ? task.status.message : undefined) +
     // Not in Docker: a backup has paused its container.
