@@ -1,16 +1,16 @@
 // Asks who else uses a network that a command wants to remove with its stack.
 import type { Client } from '../client/client.ts';
 import type { Network, Service, Task } from '../client/types.ts';
-import { networkNames, STACK_LABEL } from './model.ts';
+import { isOneOff, networkNames, STACK_LABEL } from './model.ts';
 
-/** By the name of each network that is in use outside the stack: one of its users. */
+/** By the name of each network that is in use outside the stack: one of its users. A one-off command is outside. */
 export async function usersOutside(
   api: Client,
   stack: string,
   networks: readonly Network[],
 ): Promise<ReadonlyMap<string, string>> {
   const services = networks.length === 0 ? [] : await api.get<readonly Service[]>('/services');
-  const others = services.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] !== stack);
+  const others = services.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] !== stack || isOneOff(Spec));
   const users = new Map<string, string>();
   for (const { Id, Name } of networks) {
     const service = others.find(({ Spec }) => networkNames(Spec).some((one) => one === Id || one === Name));

@@ -20,6 +20,9 @@ import { withUpdateSettings } from './updates.ts';
 import { callEach } from '../read_cluster.ts';
 import { hasNewImage, idsIn, requestOf } from './request.ts';
 
+/** The name under which a service is tried beside itself. */
+const TWIN = 'skein-twin-in-a-trial';
+
 type ObstacleKind = 'passing' | 'data' | 'no-room' | 'no-node';
 
 interface Forecast {
@@ -51,7 +54,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
     return {
       ...spec,
-      Name: changesMode(step) ? '' : spec.Name,
+      Name: changesMode(step) ? TWIN : spec.Name,
       Labels: dependenciesOf(spec, updated).some(({ name }) => updated.has(name))
         ? without(labels, DEPENDS_ON_LABEL)
         : labels,
@@ -83,7 +86,9 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     return second;
   };
   await callEach(changed, async (step) => {
-    const named = (text: string) => `${step.spec.Name}: ${text.replace('Error response from daemon: ', '')}`;
+    const { Name } = step.spec;
+    const named = (text: string) =>
+      `${Name}: ${text.replace('Error response from daemon: ', '').replaceAll(TWIN, Name)}`;
     try {
       await tryInheritedHomes(api, step, plan);
       const { Warnings, Waiting, Obstacle, ObstacleKind, Rival } = await tryOrders(step);
@@ -117,7 +122,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   };
 }
 
-/** The leader can try any other step as an update. This one is tried as a second service without a name. */
+/** The leader can try any other step as an update. This one is tried as a second service. */
 function changesMode({ spec, stored }: Step): boolean {
   return stored !== undefined && modeOf(spec) !== modeOf(stored.Spec);
 }
