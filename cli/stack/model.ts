@@ -33,6 +33,8 @@ export interface NetworkSpec {
   readonly Driver: string;
   readonly Internal?: boolean;
   readonly EnableIPv6?: boolean;
+  readonly Attachable?: boolean;
+  readonly Labels?: Labels | null;
   readonly Options?: Labels | null;
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterState } from '../model.ts';
 import { deployed, wantedOf } from '../test/project_bed.ts';
+import { foundNetworks } from './networks.ts';
 import { changesNothing, makePlan, type PlanOptions } from './plan.ts';
 import { planJson } from './text.ts';
 
@@ -72,4 +73,15 @@ it.each([
   );
   const { plan } = await planOf({ ...cluster, networks }, after);
   expect([plan.problems, plan.displacedNetworks]).toEqual([[expect.stringMatching(problem)], []]);
+});
+
+it('the networks of a found stack stay while they exist, and return after a prune', async () => {
+  const wanted = await stackOf({ x: { ...A, internal: true } });
+  const cluster = deployed(wanted);
+  const found = { ...wanted, networks: foundNetworks(cluster) };
+  expect(changesNothing(makePlan(found, cluster, { prune: true }))).toBe(true);
+  expect(makePlan(found, { ...cluster, networks: [] }, { prune: true })).toMatchObject({
+    problems: [],
+    networks: [{ Name: 's_x', Internal: true }],
+  });
 });

@@ -1,8 +1,17 @@
 // Decides which networks a deploy creates and removes. A network cannot change, and a subnet exists only once. So a network
 // of the stack that stands in the way goes first, with the services on it. Pure.
 import type { ServiceSpec } from '../../client/types.ts';
-import { type ClusterState, type NetworkSpec, networkNames, STACK_LABEL, type StackSpecs } from '../model.ts';
+import {
+  type ClusterState,
+  type NetworkSpec,
+  networkNames,
+  STACK_LABEL,
+  type StackSpecs,
+  without,
+} from '../model.ts';
 import { isInSubnet } from '../specs/networks.ts';
+
+const VXLAN_ID_OPTION = 'com.docker.network.driver.overlay.vxlanid_list';
 
 export type PresentNetwork = ClusterState['networks'][number];
 
@@ -58,6 +67,31 @@ export function unusedNetworks(
 ): readonly PresentNetwork[] {
   const used = new Set([...after.networks.map(({ Name }) => Name), ...after.services.flatMap(networkNames)]);
   return networks.filter(({ Name, Labels }) => Labels?.[STACK_LABEL] === stack && !used.has(Name));
+}
+
+/** The specs that make the stack's present networks again. The managers choose the subnet and the VXLAN id anew. */
+export function foundNetworks({ stack, networks }: ClusterState): readonly NetworkSpec[] {
+  return networks
+    .filter(({ Labels }) => Labels?.[STACK_LABEL] === stack)
+    .map(
+      ({
+        Name,
+        Driver,
+        Internal = false,
+        EnableIPv6 = false,
+        Attachable = false,
+        Labels = null,
+        Options,
+      }) => ({
+        Name,
+        Driver,
+        Internal,
+        EnableIPv6,
+        Attachable,
+        Labels,
+        Options: without(Options ?? {}, VXLAN_ID_OPTION),
+      }),
+    );
 }
 
 /** The first of these networks that the service is on. */

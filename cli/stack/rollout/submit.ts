@@ -11,7 +11,7 @@ import { ApiError } from '../../client/client.ts';
 import { registryAuthFor } from '../../client/registry_auth.ts';
 import type { ClusterState, Labels } from '../model.ts';
 import { handovers } from '../plan/handovers.ts';
-import { networkAmong } from '../plan/networks.ts';
+import { foundNetworks, networkAmong } from '../plan/networks.ts';
 import { oldObjects } from '../plan/old_releases.ts';
 import { namedServices, type Plan } from '../plan/plan.ts';
 import { hasNewImage, type Ids, requestOf } from '../plan/request.ts';
@@ -85,7 +85,8 @@ function releaseOf({ plan, own, cause, origin }: Submission): object {
     Modified: origin[RELEASE_MODIFIED_LABEL] === 'true',
     Images: imageLines(plan.release.services),
     Specs: packedSpecs(plan.release),
-    FoundSpecs: found.length === 0 ? undefined : packedSpecs({ services: found, networks: [] }),
+    FoundSpecs:
+      found.length === 0 ? undefined : packedSpecs({ services: found, networks: foundNetworks(own) }),
   };
 }
 
