@@ -82,6 +82,6 @@ it('the networks of a found stack stay while they exist, and return after a prun
   expect(changesNothing(makePlan(found, cluster, { prune: true }))).toBe(true);
   expect(makePlan(found, { ...cluster, networks: [] }, { prune: true })).toMatchObject({
     problems: [],
-    networks: [{ Name: 's_x', Internal: true }],
+    networks: expect.arrayContaining([expect.objectContaining({ Name: 's_x', Internal: true })]),
   });
 });

@@ -3,7 +3,14 @@ import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import { atNewestVersion } from '../../client/out_of_sequence.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
-import { type ClusterState, DEPENDS_ON_LABEL, dataMounts, dependenciesOf, without } from '../model.ts';
+import {
+  type ClusterState,
+  DEPENDS_ON_LABEL,
+  dataMounts,
+  dependenciesOf,
+  isOneOff,
+  without,
+} from '../model.ts';
 import { usersOutside } from '../network_users.ts';
 import { modeOf } from './difference.ts';
 import {
@@ -106,7 +113,12 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
       problems.push(named(error.message));
     }
   });
-  const users = await usersOutside(api, plan.stack, [...plan.displacedNetworks, ...plan.prunedNetworks]);
+  const users = await usersOutside(
+    api,
+    plan.stack,
+    [...plan.displacedNetworks, ...plan.prunedNetworks],
+    isOneOff,
+  );
   for (const { Name } of plan.displacedNetworks.filter((one) => users.has(one.Name))) {
     problems.push(
       `network ${Name} must go, but ${users.get(Name)} outside the stack uses it: remove that, or give the new network another name and subnet`,
