@@ -28,15 +28,21 @@ export class StackCommands {
     this.random = terminal.simulation.world.random('rollouts');
   }
 
-  /** @param present the stack's service. If the spec has another name, it is pruned */
+  /**
+   * With `--prune`.
+   * @param present the stack's service, to which the first rollback leads
+   */
   async rollOut(text: string, spec: ServiceSpec, present: Service | undefined): Promise<void> {
     const stack = stackOf({ spec });
     const rollsBackOnFailure = this.random.next() < 0.5;
     const timeoutMs = randomInt(this.random, TIMEOUT_MS.least, TIMEOUT_MS.most);
-    const removedFirst = present === undefined || present.spec.name === spec.name ? [] : [present.id];
     const flags = `within ${timeoutMs} ms${rollsBackOnFailure ? ', or back' : ''}`;
     const ending = await this.terminal.type(`skein ${text} ${flags}`, async (leader) => {
       await this.awaitTurn(leader, stack);
+      // The command plans when it has its turn, because the rollout before it may have brought a service back.
+      const removedFirst = [...leader.parts.store.view.all('service')]
+        .filter((service) => stackOf(service) === stack && service.spec.name !== spec.name)
+        .map(({ id }) => id);
       const request = submission(leader.parts.store.view, stack, [spec], {
         removedFirst,
         rollsBackOnFailure,
