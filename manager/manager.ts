@@ -71,6 +71,7 @@ export class Manager implements Startable {
     await running.raft?.stop();
     await running.leadership?.set(false);
     await Promise.all([running.cluster.stop(), running.local.stop()]);
+    await running.history.stop();
     await running.watcher.stop();
     await running.keeper.stop();
     running.metrics.stop();

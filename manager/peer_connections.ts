@@ -16,9 +16,10 @@ export interface PeerConnectionsDependencies {
   readonly identity: CurrentIdentity;
 }
 
-type Purpose = 'calls' | 'raft';
+/** The history also dials managers that are down. Their refusals must not delay later calls to a leader. */
+type Purpose = 'calls' | 'raft' | 'history';
 
-/** Two for each manager of any cluster, with room for addresses that changed. */
+/** Three for each manager of any cluster, with room for addresses that changed. */
 const MAX_CONNECTIONS = 64;
 
 export class PeerConnections {

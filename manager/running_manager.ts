@@ -1,5 +1,6 @@
 // The composition root of a manager: builds the store, the services, the servers and raft. `manager.ts` decides
 // when each part starts.
+import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
 import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
@@ -10,6 +11,7 @@ import type { Logger } from '../shared/log.ts';
 import type { ManagerService, ManagerState } from '../shared/protocol/control.ts';
 import type { FigureService } from '../shared/protocol/figures.ts';
 import type { LogService } from '../shared/protocol/logs.ts';
+import type { HistoryService } from '../shared/protocol/history.ts';
 import type { ManagerConfig } from '../shared/protocol/manager_process.ts';
 import type { CallContext } from '../shared/protocol/peer.ts';
 import type { RaftTransportService } from '../shared/protocol/raft.ts';
@@ -30,6 +32,7 @@ import { electionMethods } from '../shared/wire/methods/elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
 import type { DataCatalogService } from '../shared/protocol/data.ts';
 import { dataCatalogMethods } from '../shared/wire/methods/data.ts';
+import { historyMethods } from '../shared/wire/methods/history.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../shared/wire/methods/images.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
 import { managerMethods } from '../shared/wire/methods/manager.ts';
@@ -42,6 +45,7 @@ import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import { NodeSteps } from './data_moves/node_steps.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
+import { History } from './history/history.ts';
 import { clusterWatch } from './hosts/cluster_watch.ts';
 import type { HostWatch } from './hosts/host_watch.ts';
 import { hostLives, sendProbe } from './hosts/probe.ts';
@@ -92,6 +96,7 @@ export class RunningManager {
   readonly cluster: RpcServer;
   readonly local: RpcServer;
   readonly metrics: ManagerMetrics;
+  readonly history: History;
   raft: ConsensusNode | undefined;
   leadership: LeaderLoops | undefined;
   hosts: HostWatch | undefined;
@@ -188,12 +193,13 @@ export class RunningManager {
     });
     const atLeaderLogs = atLeader(logMethods, logs);
     const atLeaderMembership = atLeader(raftMembershipMethods, membership);
+    const atLeaderFigures = atLeader<FigureService>(figureMethods, figures);
     for (const server of [this.cluster, this.local]) {
       server.serve(caMethods, atLeader(caMethods, ca));
       server.serve(controlMethods, atLeaderControl);
       server.serve(raftMembershipMethods, atLeaderMembership);
       server.serve(managerMethods, manager);
-      server.serve(figureMethods, atLeader<FigureService>(figureMethods, figures));
+      server.serve(figureMethods, atLeaderFigures);
       // Agents find the leader themselves: a manager that does not lead tells them its address.
       server.serve(logMethods, server === this.local ? atLeaderLogs : agentsAnsweredHere(atLeaderLogs, logs));
     }
@@ -221,15 +227,29 @@ export class RunningManager {
       backupMethods,
       new BackupMaker({ store, raft, clock, random, images: this.images, volumes, drivers: backups }),
     );
-    this.local.serve(
-      overviewMethods,
-      new Overview({
+    const overview = new Overview({
+      store,
+      clock,
+      hasLeader: () => this.state().hasQuorum,
+      readBarrier: (signal) => raft.readBarrier(signal),
+    });
+    this.history = new History(
+      {
         store,
         clock,
-        hasLeader: () => this.state().hasQuorum,
-        readBarrier: (signal) => raft.readBarrier(signal),
-      }),
+        log: log.child({ part: 'history' }),
+        figures: atLeaderFigures,
+        timeline: overview.timeline,
+        others: () => this.otherHistories(),
+      },
+      { directory: join(config.directory, 'history') },
     );
+    this.local.serve(overviewMethods, {
+      watch: (context) => overview.watch(context),
+      listDomains: (context) => overview.listDomains(context),
+      readHistory: (query, context) => this.history.readRange(query, context),
+    });
+    this.cluster.serve(historyMethods, this.history.archive);
     this.cluster.serve(dataCatalogMethods, atLeader<DataCatalogService>(dataCatalogMethods, control));
     this.cluster.serve(dispatcherMethods, dispatcher);
     this.cluster.serve(electionMethods, electionService(raft));
@@ -301,6 +321,7 @@ export class RunningManager {
     });
     this.hosts.start();
     await this.watcher.start();
+    await this.history.start();
   }
 
   /** Starts the control loops of a restored state, once its former managers are replaced. */
@@ -346,6 +367,13 @@ export class RunningManager {
     }
     const service = client(table, this.peers.get(leader.address, leader.nodeId), { forwardPeer: true });
     return { kind: 'elsewhere', address: leader.address, service };
+  }
+
+  private otherHistories(): readonly HistoryService[] {
+    const status = this.raft?.status();
+    return (status?.members ?? [])
+      .filter(({ raftId }) => raftId !== status?.raftId)
+      .map(({ address, nodeId }) => client(historyMethods, this.peers.get(address, nodeId, 'history')));
   }
 
   private leaderAddress(): string {

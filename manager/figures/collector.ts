@@ -1,5 +1,5 @@
 // Collects the figures of all nodes at the leader, in rounds. Only a reader starts a round, and all readers share it.
-// So a cluster that nobody watches sends nothing. The collector never writes to the store.
+// Each manager's history is such a reader. The collector never writes to the store.
 import { AsyncQueue } from '../../shared/async/queue.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';

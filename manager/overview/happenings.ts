@@ -2,6 +2,7 @@
 import type { Node, NodeAvailability } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
+import type { Release } from '../../shared/model/stack.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
 import { replicaName, waitsBegunBy } from '../advice/waiters.ts';
@@ -9,17 +10,16 @@ import type { ReadView, StoreChange } from '../store/api.ts';
 import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 
 export type Happening = Omit<Moment, 'Serial' | 'Time'>;
-type Words = Pick<Moment, 'Text' | 'Fault'> & { readonly Kind?: 'leader' };
+type Words = Pick<Moment, 'Text' | 'Fault' | 'Deploy'> & { readonly Kind?: 'leader' };
 
 const news = (Text: string): Words => ({ Text, Fault: false });
+const deploy = (Text: string): Words => ({ ...news(Text), Deploy: true });
 const fault = (Text: string): Words => ({ Text: Text.slice(0, MAX_TEXT_CHARACTERS), Fault: true });
 
 export function happeningsOf(view: ReadView, change: StoreChange): readonly Happening[] {
   const waits = waitsBegunBy(view, change).map(
     ({ task, text }): Happening => ({
-      Kind: 'task',
-      ID: task.serviceId,
-      Name: replicaName(task),
+      ...aboutTask(view, task),
       Text: text.slice(0, MAX_WAIT_CHARACTERS),
       Fault: true,
     }),
@@ -35,8 +35,12 @@ function ofChangedObject(view: ReadView, change: StoreChange): readonly Happenin
       const words =
         change.action === 'update'
           ? serviceChanges(change.previous, change.object)
-          : [news(change.action === 'create' ? `was created with ${imageName(spec)}` : 'was removed')];
-      return words.map((each) => ({ Kind: 'service', ID, Name: spec.name, ...each }));
+          : [
+              change.action === 'create'
+                ? deploy(`was created with ${imageName(spec)}`)
+                : news('was removed'),
+            ];
+      return words.map((each) => ({ Kind: 'service', ID, Name: spec.name, Service: spec.name, ...each }));
     }
     case 'node': {
       const words = change.action === 'update' ? [...nodeChanges(change.previous, change.object)] : [];
@@ -48,11 +52,33 @@ function ofChangedObject(view: ReadView, change: StoreChange): readonly Happenin
         ...each,
       }));
     }
+    case 'release': {
+      const { stack } = change.object;
+      const isNews =
+        change.action === 'create' ||
+        (change.action === 'update' && change.previous.state !== change.object.state);
+      const words = isNews ? releaseWords(change.object) : [];
+      return words.map((each) => ({ Kind: 'service', ID, Name: stack, Stack: stack, ...each }));
+    }
     case 'task':
       return change.action === 'update' ? taskEnd(view, change.previous, change.object) : [];
     default:
       return [];
   }
+}
+
+function releaseWords({ number, state, author, cause }: Release): readonly Words[] {
+  const begun = `began release ${number} (${cause})${author === '' ? '' : ` by ${author}`}`;
+  const words: Readonly<Record<Release['state'], readonly Words[]>> = {
+    deploying: [deploy(begun.slice(0, MAX_TEXT_CHARACTERS))],
+    deployed: [news(`completed release ${number}`)],
+    failed: [{ ...fault(`failed in release ${number}`), Deploy: true }],
+    interrupted: [news(`was interrupted in release ${number}`)],
+    // These are records of what other programs did earlier.
+    detached: [],
+    found: [],
+  };
+  return words[state];
 }
 
 function serviceChanges(before: Service, after: Service): readonly Words[] {
@@ -93,11 +119,11 @@ function* endedRuns(before: Service, after: Service): Generator<Words> {
 
 function* specChanges(before: ServiceSpec, after: ServiceSpec): Generator<Words> {
   if (before.task.container.image !== after.task.container.image) {
-    yield news(`got the image ${imageName(after)}`);
+    yield deploy(`got the image ${imageName(after)}`);
   } else if (after.task.forceUpdate > before.task.forceUpdate) {
-    yield news('was restarted');
+    yield deploy('was restarted');
   } else if (!same(before.task, after.task) || !same(before.endpoint, after.endpoint)) {
-    yield news('got new settings');
+    yield deploy('got new settings');
   }
 }
 
@@ -156,5 +182,15 @@ function taskEnd(view: ReadView, before: Task, task: Task): readonly Happening[]
   const node = view.get('node', task.nodeId);
   const where = node === undefined ? '' : ` on ${nodeName(node)}`;
   const words = fault(`${state === 'failed' ? 'failed' : 'could not start'}${where}: ${error}`);
-  return [{ Kind: 'task', ID: task.serviceId, Name: replicaName(task), ...words }];
+  return [{ ...aboutTask(view, task), ...words }];
+}
+
+function aboutTask(view: ReadView, task: Task): Omit<Happening, 'Text' | 'Fault'> {
+  const service = view.get('service', task.serviceId);
+  return {
+    Kind: 'task',
+    ID: task.serviceId,
+    Name: replicaName(task),
+    ...(service && { Service: service.spec.name }),
+  };
 }

@@ -88,7 +88,7 @@ test('the timeline keeps the death of a node for an hour, however many tasks fai
   record(15, { table: 'node', action: 'update', previous: lost, object: lost });
   const previous = task({ id: 't', serviceId: 's' });
   for (let count = 0; count < 2 * MAX_MOMENTS_OF_KIND; count += 1) {
-    record(20, {
+    record(20 + count, {
       table: 'task',
       action: 'update',
       previous,
@@ -97,8 +97,33 @@ test('the timeline keeps the death of a node for an hour, however many tasks fai
   }
   expect(timeline.after(0, 30)).toHaveLength(1 + MAX_MOMENTS_OF_KIND);
   expect(timeline.after(0, 30)[0]?.Kind).toBe('node');
-  expect(timeline.after(0, TIMELINE_SPAN_MS + 20)).toEqual([]);
+  expect(timeline.after(0, TIMELINE_SPAN_MS + 20 + 2 * MAX_MOMENTS_OF_KIND)).toEqual([]);
   expect(timeline.downSince('n')).toBe(10);
+});
+
+test('the timeline marks the begin and the failure of a release, with its author', async () => {
+  const { store, next, change } = bed();
+  const origin = { folder: '', repository: '', commit: '', isModified: false };
+  await store.update((tx) =>
+    tx.create('release', {
+      id: 'r',
+      meta: { version: 0, createdAt: 0, updatedAt: 0 },
+      stack: 'shop',
+      number: 7,
+      state: 'deploying',
+      cause: 'deploy',
+      changes: '',
+      author: 'ci@h1',
+      origin,
+      images: [],
+      operationId: '',
+    }),
+  );
+  await change('release', 'r', { state: 'failed' });
+  expect((await next()).Moments).toMatchObject([
+    { Stack: 'shop', Deploy: true, Fault: false, Text: 'began release 7 (deploy) by ci@h1' },
+    { Stack: 'shop', Deploy: true, Fault: true, Text: 'failed in release 7' },
+  ]);
 });
 
 test("the timeline gives the autoscaler's reason, but not for a change by a user", async () => {

@@ -35,9 +35,9 @@ export interface OverviewDependencies {
   readonly readBarrier: (signal: AbortSignal) => Promise<unknown>;
 }
 
-export class Overview implements OverviewService {
+export class Overview implements Omit<OverviewService, 'readHistory'> {
+  readonly timeline = new Timeline();
   private readonly dependencies: OverviewDependencies;
-  private readonly timeline = new Timeline();
 
   constructor(dependencies: OverviewDependencies) {
     this.dependencies = dependencies;
@@ -82,15 +82,17 @@ export class Overview implements OverviewService {
         if (isLost) {
           throw eventsLost();
         }
-        if (unsent.isEmpty && hadLeader === hasLeader() && Domains === undefined) {
+        const hasNews = !unsent.isEmpty || serial < this.timeline.latest;
+        if (!hasNews && hadLeader === hasLeader() && Domains === undefined) {
           idle = new AbortController();
           await clock.sleep(LEADER_CHECK_MS, idle.signal).catch(() => undefined);
           continue;
         }
-        const line = await inSlices(clock, this.nextLine(unsent, serial));
-        serial = line.Moments.at(-1)?.Serial ?? serial;
+        const line = await inSlices(clock, this.nextLine(unsent));
+        const Moments = this.timeline.after(serial, line.Time);
+        serial = this.timeline.latest;
         hadLeader = line.HasLeader;
-        yield { json: JSON.stringify({ ...line, Domains }) };
+        yield { json: JSON.stringify({ ...line, Moments, Domains }) };
         await (line.More ? ownTurn(clock) : clock.sleep(GATHER_MS, signal).catch(() => undefined));
       }
     } finally {
@@ -115,7 +117,7 @@ export class Overview implements OverviewService {
     };
   }
 
-  private *nextLine(unsent: Unsent, serial: number): Sliced<OverviewLine> {
+  private *nextLine(unsent: Unsent): Sliced<Omit<OverviewLine, 'Moments'>> {
     const { store, hasLeader } = this.dependencies;
     const { view } = store;
     const ids = unsent.take(MAX_OBJECTS_PER_LINE);
@@ -139,7 +141,6 @@ export class Overview implements OverviewService {
         .map((task) => summarizeTask(view, task, now)),
       Networks: present('network').map(summarizeNetwork),
       Removed: removed,
-      Moments: this.timeline.after(serial, now),
     };
   }
 }

@@ -96,18 +96,26 @@ export interface NetworkSummary {
   readonly Traits: readonly string[];
 }
 
+export const MOMENT_KINDS = ['service', 'task', 'node', 'leader', 'alert'] as const;
+
 /** An entry of the timeline. */
 export interface Moment {
   /** Counts up within one manager process. */
   readonly Serial: number;
   readonly Time: number;
-  readonly Kind: 'service' | 'task' | 'node' | 'leader';
+  readonly Kind: (typeof MOMENT_KINDS)[number];
   readonly Fault: boolean;
   /** Of the node or service. A task's entry has the id of its service. */
   readonly ID: string;
   readonly Name: string;
   /** Continues the name, for example `went down`. */
   readonly Text: string;
+  /** A service got a new spec for its tasks, or a stack a new release. */
+  readonly Deploy?: true;
+  /** The name of the service that it is about. */
+  readonly Service?: string;
+  /** The name of the stack, if it is about a whole stack. */
+  readonly Stack?: string;
 }
 
 /** One line. An object replaces the one with its id. */
@@ -128,6 +136,7 @@ export interface OverviewLine {
   readonly Moments: readonly Moment[];
 }
 
+/** Of the stream. `GET /skein/history` reaches further back. */
 export const TIMELINE_SPAN_MS = 3_600_000;
 /** Each kind has its own limit, so that a service that keeps failing does not push out the death of a node. */
 export const MAX_MOMENTS_OF_KIND = 500;

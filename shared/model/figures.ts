@@ -1,4 +1,4 @@
-// What nodes and tasks use. These figures live in memory only: they never enter the store.
+// What nodes and tasks use. These figures never enter the store.
 import type { Id } from './meta.ts';
 
 /** Time between two measurements. Shorter spans show mostly noise. */

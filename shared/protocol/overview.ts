@@ -1,5 +1,6 @@
 // The daemon asks its own manager for the cluster in short. No other node takes part.
 import type { DomainList } from '../api/domain_list.ts';
+import type { HistoryQuery, HistoryRange } from '../api/history.ts';
 import type { CallContext } from './peer.ts';
 
 export interface OverviewPart {
@@ -12,4 +13,6 @@ export interface OverviewService {
   watch(context: CallContext): AsyncIterable<OverviewPart>;
   /** It has every change that was committed before the call. */
   listDomains(context: CallContext): Promise<DomainList>;
+  /** From this manager's own files. */
+  readHistory(query: HistoryQuery, context: CallContext): Promise<HistoryRange>;
 }

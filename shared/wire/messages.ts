@@ -6,6 +6,7 @@ import type { ProtoGrpcType as Control } from './generated/control.ts';
 import type { ProtoGrpcType as Dispatcher } from './generated/dispatcher.ts';
 import type { ProtoGrpcType as Empty } from './generated/empty.ts';
 import type { ProtoGrpcType as Figures } from './generated/figures.ts';
+import type { ProtoGrpcType as History } from './generated/history.ts';
 import type { ProtoGrpcType as Images } from './generated/images.ts';
 import type { ProtoGrpcType as Logs } from './generated/logs.ts';
 import type { ProtoGrpcType as Objects } from './generated/objects.ts';
@@ -26,6 +27,7 @@ interface Types {
       Package<Dispatcher> &
       Package<Empty> &
       Package<Figures> &
+      Package<History> &
       Package<Images> &
       Package<Logs> &
       Package<Objects> &

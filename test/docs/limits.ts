@@ -241,6 +241,44 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       "The reader is told that this node's lines are missing.",
     ],
   ],
+  History: [
+    ['Points in an answer', 'manager/history', 'MAX_HISTORY_POINTS', 'count', 'The steps get longer.'],
+    [
+      'Events of one kind in an answer',
+      'manager/history',
+      'MAX_HISTORY_MOMENTS',
+      'count',
+      'The oldest are left out, and counted.',
+    ],
+    [
+      'Figures and events on a manager',
+      'manager/history',
+      'MAX_HISTORY_BYTES',
+      'bytes',
+      'The oldest hours go early.',
+    ],
+    [
+      'Figures of one hour',
+      'manager/history',
+      'MAX_FIGURE_FILE_BYTES',
+      'bytes',
+      'The rest of the hour is a gap.',
+    ],
+    [
+      'Events of one kind in one hour',
+      'manager/history',
+      'MAX_MOMENT_FILE_BYTES',
+      'bytes',
+      'Later ones of that hour are not kept.',
+    ],
+    [
+      'Disk space that the history leaves free',
+      'manager/history',
+      'HISTORY_RESERVE_BYTES',
+      'bytes',
+      'This manager records nothing, and fetches it from the others later.',
+    ],
+  ],
   Networks: [
     [
       'Addresses of plain containers on attachable networks, for each node',

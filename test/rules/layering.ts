@@ -34,7 +34,13 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'shared/wire/generated': [],
   'shared/formats': ['shared/once.ts'],
-  'shared/protocol': ['shared/api/backups.ts', 'shared/api/domain_list.ts', 'shared/model', ...GROUND],
+  'shared/protocol': [
+    'shared/api/backups.ts',
+    'shared/api/domain_list.ts',
+    'shared/api/history.ts',
+    'shared/model',
+    ...GROUND,
+  ],
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
   'shared/wire': [
@@ -99,6 +105,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/images': ['shared', 'manager/store'],
   'manager/logs': ['shared', 'manager/store'],
   'manager/figures': ['shared', 'manager/store'],
+  'manager/history': ['shared', 'manager/overview/timeline.ts', 'manager/store'],
   'manager/autoscaler': ['shared', 'manager/store'],
   'manager/control': [
     'shared',

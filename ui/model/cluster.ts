@@ -129,10 +129,12 @@ function looksOf(services: ById<ServiceSummary>, before: ById<Look>): ById<Look>
 }
 
 function withMoments(before: readonly Moment[], added: readonly Moment[]): readonly Moment[] {
-  const counts = { service: 0, task: 0, node: 0, leader: 0 };
+  const counts = { service: 0, task: 0, node: 0, leader: 0, alert: 0 };
   return added.length === 0
     ? before
-    : [...added.toReversed(), ...before].filter(({ Kind }) => counts[Kind]++ < MAX_MOMENTS_OF_KIND);
+    : [...added.toReversed(), ...before]
+        .sort((a, b) => b.Time - a.Time)
+        .filter(({ Kind }) => counts[Kind]++ < MAX_MOMENTS_OF_KIND);
 }
 
 export function byName<T extends { readonly Name: string }>(objects: Iterable<T>): readonly T[] {

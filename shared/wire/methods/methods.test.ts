@@ -14,6 +14,7 @@ import { dispatcherMethods } from './dispatcher.ts';
 import { electionMethods } from './elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
 import { dataCatalogMethods } from './data.ts';
+import { historyMethods } from './history.ts';
 import { imageCatalogMethods, imageRelayMethods } from './images.ts';
 import { logMethods } from './logs.ts';
 import { managerMethods } from './manager.ts';
@@ -31,6 +32,7 @@ const TABLES = {
   FigureReports: figureReportMethods,
   Figures: figureMethods,
   DataCatalog: dataCatalogMethods,
+  History: historyMethods,
   ImageCatalog: imageCatalogMethods,
   ImageRelay: imageRelayMethods,
   Logs: logMethods,
@@ -59,6 +61,7 @@ const declared = loadSync(
     'control.proto',
     'dispatcher.proto',
     'figures.proto',
+    'history.proto',
     'images.proto',
     'logs.proto',
     'overview.proto',
@@ -114,6 +117,7 @@ describe('who may call', () => {
     ['Ca', caMethods, ['local manager stranger worker']],
     ['Backup', backupMethods, ['local']],
     ['Overview', overviewMethods, ['local']],
+    ['History', historyMethods, ['manager']],
     ['Control', controlMethods, ['local manager']],
     ['Manager', managerMethods, ['local manager']],
     ['Dispatcher', dispatcherMethods, ['manager worker']],

@@ -21,4 +21,9 @@ export const overviewMethods: MethodTable<OverviewService> = {
     'ListDomains',
     localJson('OverviewPart'),
   ),
+  readHistory: unaryMethods('Overview', ['local'], TIMEOUT_MS).read(
+    'ReadHistory',
+    localJson('OverviewPart'),
+    localJson('OverviewPart'),
+  ),
 };

@@ -1,11 +1,13 @@
 // The files that a manager reads: raft's directory, single log records, the store's snapshot, sealed keys, the lock
-// file, the member file, and backups. Sealed formats are damaged outside and inside the seal.
+// file, the member file, the history, and backups. Sealed formats are damaged outside and inside the seal.
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { crc32 } from 'node:zlib';
 import { readBackup } from '../../../manager/backup/restore.ts';
 import { openBackup, sealBackup } from '../../../manager/backup/format.ts';
+import { fileOf, readLines, writeLine } from '../../../manager/history/lines.ts';
 import { readMember, writeMember } from '../../../manager/raft/member_file.ts';
 import { realDisk } from '../../../manager/raft/storage/disk.ts';
 import { FrameReader, frameRecord } from '../../../manager/raft/storage/frame.ts';
@@ -240,6 +242,28 @@ export function diskTargets(): readonly FuzzTarget[] {
           await readBackup(file, secretOf);
         } finally {
           await rm(directory, { recursive: true, force: true });
+        }
+      },
+    },
+    {
+      name: 'history lines',
+      form: 'text',
+      seeds: async () => {
+        const directory = join(fixtures(), 'history-1');
+        const texts = await Promise.all(
+          (await readdir(directory)).map((name) => readFile(join(directory, name), 'utf8')),
+        );
+        return texts.flatMap((text) => text.match(/(?<=^\w{8} ).*/gm) ?? []).map((json) => Buffer.from(json));
+      },
+      // The input is read as it is, and behind a valid checksum.
+      run: (input) => {
+        const json = input.toString('utf8');
+        for (const entry of readLines(`${json}\n${crc32(json).toString(16).padStart(8, '0')} ${json}`)) {
+          const [again] = readLines(writeLine(entry));
+          check(
+            again !== undefined && fileOf(again) === fileOf(entry),
+            'an entry that cannot be written again',
+          );
         }
       },
     },

@@ -1,0 +1,12 @@
+// Original file: proto/history.proto
+
+
+export interface HistoryFile {
+  'name'?: (string);
+  'digest'?: (string);
+}
+
+export interface HistoryFile__Output {
+  'name': (string);
+  'digest': (string);
+}

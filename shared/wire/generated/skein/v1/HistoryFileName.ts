@@ -1,0 +1,10 @@
+// Original file: proto/history.proto
+
+
+export interface HistoryFileName {
+  'name'?: (string);
+}
+
+export interface HistoryFileName__Output {
+  'name': (string);
+}
