@@ -182,6 +182,14 @@ export class PageServer {
         return api.get(`/skein/tasks/${checkedId(query.get('task'))}/explain`);
       case 'GET api/history':
         return api.get('/skein/figures/history', { query: { node: checkedId(query.get('node')) } });
+      case 'GET api/range':
+        return api.get('/skein/history', {
+          query: {
+            service: query.has('service') && checkedId(query.get('service')),
+            node: query.has('node') && checkedId(query.get('node')),
+            since: query.get('since') ?? '',
+          },
+        });
       case 'GET api/releases':
         return readHistory(api, query.get('stack') ?? '');
       case 'GET api/rollback': {

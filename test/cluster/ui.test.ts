@@ -4,13 +4,15 @@ import { tmpdir } from 'node:os';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { HistoryRange } from '../../shared/api/history.ts';
 import { selfSigned } from '../support/self_signed.ts';
 import { useBrowser } from './support/browser.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { LOCAL_SSH } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { lab, projectRoot, socketOf } from './support/lab.ts';
+import { type Host, lab, projectRoot, socketOf } from './support/lab.ts';
 import { measured } from './support/measures.ts';
+import { writePastWeek } from './support/past_week.ts';
 import { freePort } from '../support/free_port.ts';
 
 const SECRET = 'correct-horse-battery';
@@ -27,6 +29,20 @@ const skein = (line: string, ...more: readonly string[]) =>
 const click = (role: 'link' | 'button', name: string) =>
   page.getByRole(role, { name, exact: true }).first().click();
 const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
+
+const historyOn = async (host: Host, query: string) =>
+  (await cluster.on(host).call('GET', `/skein/history?${query}`)) as HistoryRange;
+
+/** How many samples of the service `web` a manager has from the last half hour. */
+async function samplesOn(host: Host): Promise<number> {
+  const { Points } = await historyOn(host, `service=web&since=${Date.now() / 1000 - 1800}`);
+  return Points.reduce((sum, { Samples }) => sum + Samples, 0);
+}
+
+async function startManager(host: Host): Promise<void> {
+  await lab.start(host);
+  await eventually(`${host} has a leader`, 30_000, () => cluster.node(host, host).catch(() => undefined));
+}
 
 async function visit(...links: readonly string[]): Promise<void> {
   for (const name of links) {
@@ -174,6 +190,55 @@ describe('the web page', () => {
     await see('was activated');
   });
 
+  test('keeps the history through a restart, and fetches what another manager has', async () => {
+    const { ID = '' } = (await cluster.node('h1')) ?? {};
+    await lab.stop('h3');
+    await writePastWeek('h3', ID, [
+      [6, { Text: 'got the image <b>web:2</b>', Deploy: true }],
+      [9, { Kind: 'alert', Text: 'has an alert: service web has a fault', Fault: true }],
+      [100, { Text: 'got the image web:0', Deploy: true }],
+    ]);
+    await startManager('h3');
+    await eventually('a sample', 30_000, async () => (await samplesOn('h2')) > 0);
+    const before = await samplesOn('h2');
+    await lab.stop('h2');
+    await startManager('h2');
+    expect(await samplesOn('h2')).toBeGreaterThanOrEqual(before);
+    const week = `since=${Date.now() / 1000 - 7 * 86_400}`;
+    await eventually('the week of h3 on h2', 60_000, async () => {
+      const { Points } = await historyOn('h2', `node=h1&${week}`);
+      return Points.length > 330;
+    });
+    const { Moments } = await historyOn('h2', 'service=web');
+    expect(Moments.filter(({ Text }) => Text.startsWith('was created'))).toHaveLength(1);
+    expect(Moments).toContainEqual(
+      expect.objectContaining({
+        Stack: 'shop',
+        Deploy: true,
+        Text: expect.stringMatching(/^began release 2 .* by /),
+      }),
+    );
+  });
+
+  test('draws a day and a week, with their gaps and their deploys', async () => {
+    const cpu = page.getByRole('figure').filter({ has: page.getByRole('img', { name: /^CPU/ }) });
+    await visit('Services', 'web');
+    await click('button', 'Day');
+    await expect.poll(() => cpu.locator('polyline').count()).toBe(3);
+    await cpu.getByRole('button', { name: 'web got the image <b>web:2</b>' }).hover();
+    await cpu.getByText('web got the image <b>web:2</b>').waitFor();
+    expect(await cpu.getByRole('button', { name: 'web:0' }).count()).toBe(0);
+    await cpu.locator('.bad').getByRole('button', { name: 'web has an alert' }).hover();
+    await visit('Map', 'h1');
+    await cpu.locator('polyline').first().waitFor({ state: 'attached' });
+    await click('button', 'Week');
+    await cpu.getByRole('button', { name: 'web got the image web:0' }).waitFor();
+    await visit('Timeline');
+    await click('button', '14 days');
+    await page.getByRole('searchbox').fill('web:0');
+    await see('web got the image web:0');
+  });
+
   test.each([
     ['light', 1280],
     ['dark', 375],
@@ -194,6 +259,13 @@ describe('the web page', () => {
       'Timeline',
     ]) {
       await visit(name);
+      if (name === 'web' || name === 'Timeline') {
+        await click('button', 'Week');
+        await page
+          .getByRole('button', { name: /web:0|^Deploys at \w+ \d/ })
+          .first()
+          .waitFor();
+      }
       const { violations } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })");
       expect(violations, name).toEqual([]);
       expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(width);
@@ -240,8 +312,12 @@ describe('the web page', () => {
     measured("from the death of the leader's host to the map", tookMs);
     await visit('Timeline');
     for (const event of ['h1 went down', /h[23] became the leader/, 'web was created']) {
+      // The list shows only its first rows.
+      await page.getByRole('searchbox').fill(typeof event === 'string' ? event : 'leader');
       await see(event);
     }
+    const before = await samplesOn('h2');
+    await eventually('a sample under the new leader', 40_000, async () => (await samplesOn('h2')) > before);
   });
 
   test('says when its picture may be old, and comes back by itself', async () => {
@@ -251,5 +327,8 @@ describe('the web page', () => {
     await lab.start('h2');
     await see('This manager has no leader.');
     await see('web was created');
+    await click('button', 'Week');
+    await page.getByRole('searchbox').fill('web:0');
+    await see('web got the image web:0');
   });
 });

@@ -73,10 +73,13 @@ export function useLiveFigures(): Figures {
   return figures;
 }
 
-/** Asks once, and again when one of the causes changes. */
-export function useAnswer<T>(path: string, causes: readonly unknown[]) {
+/** Asks once, and again when one of the causes changes. Asks nothing without a path. */
+export function useAnswer<T>(path: string | undefined, causes: readonly unknown[]) {
   const [result, setResult] = useState<{ readonly answer?: T; readonly trouble?: string }>({});
   useEffect(() => {
+    if (path === undefined) {
+      return undefined;
+    }
     let isCurrent = true;
     call<T>('GET', path).then(
       (answer) => isCurrent && setResult({ answer }),

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { applyLine, NO_CLUSTER } from './cluster.ts';
+import { markGroups, pointNear, stretches, topOf } from './curves.ts';
 import { serviceHealth, unreplaced } from './health.ts';
 import { MAX_LOG_LINES, merged } from './log_lines.ts';
 import { reference } from './words.ts';
@@ -113,4 +114,31 @@ test.each([
   ['--help', 'id'],
 ])('a command line calls the node %s %s', (Name, expected) => {
   expect(reference({ ID: 'id', Name }, [{ Name }, { Name: 'twin' }])).toBe(expected);
+});
+
+const AXIS = { since: 0, until: 1000, gapMs: 10 };
+
+test('a curve breaks where a step has no point, and the pointer reads nothing there', () => {
+  const points = [0, 10, 30, 100, 110].map((time) => ({ time, value: 1 }));
+  expect(stretches(points, AXIS).map((part) => part.map(({ time }) => time))).toEqual([
+    [0, 10],
+    [30],
+    [100, 110],
+  ]);
+  expect([7, 20, 104].map((time) => pointNear(points, time, AXIS)?.time)).toEqual([10, undefined, 100]);
+});
+
+test('marks that would cover each other share a place, and those beyond the axis are left out', () => {
+  const mark = { Kind: 'service', ID: 's', Name: 'web', Text: '', Fault: false } as const;
+  const marks = [-1, 1, 2, 500, 1001].map((Time) => ({ ...mark, Time }));
+  expect(markGroups(marks, AXIS).map((group) => group.map(({ Time }) => Time))).toEqual([[1, 2], [500]]);
+});
+
+test.each([
+  [0, 1000, 50],
+  [1.3e9, 1000, 2e9],
+  [150 * 2 ** 20, 1024, 200 * 2 ** 20],
+  [900 * 2 ** 20, 1024, 2 ** 30],
+] as const)('a curve with the peak %d has a round top', (peak, unit, top) => {
+  expect(topOf([{ time: 0, value: 0, peak }], 50, unit)).toBe(top);
 });

@@ -34,6 +34,14 @@ export function timeOfDay(time: number | string): string {
   return new Date(time).toTimeString().slice(0, 8);
 }
 
+/** `15:04` within an hour or two, and `Jan 2 15:04` within a longer span. */
+export function timeIn(spanMs: number, time: number): string {
+  const clock = timeOfDay(time).slice(0, 5);
+  return spanMs <= 2 * 3_600_000
+    ? clock
+    : `${new Date(time).toDateString().slice(4, 10).replace(' 0', ' ')} ${clock}`;
+}
+
 export function contains(text: string, wanted: string): boolean {
   return text.toLowerCase().includes(wanted.toLowerCase());
 }

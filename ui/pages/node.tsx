@@ -1,28 +1,34 @@
-// One node: its use over the last hour, its disk, its tasks, and a drain with its progress.
+// One node: its use over an hour or up to 14 days, its disk, its tasks, and a drain with its progress.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MachineUse, NodeHistory } from '../../shared/api/figures.ts';
+import { isMark } from '../../shared/api/history.ts';
 import type { NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
+import { type Span, usePast } from '../live/past.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
 import { isLost, nodeHealth, present, unreplacedByNode } from '../model/health.ts';
-import { bytes, count, reference } from '../model/words.ts';
+import { bytes, count, reference, share } from '../model/words.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
 import { Curve } from '../parts/curve.tsx';
 import { Facts, Heading, Section } from '../parts/layout.tsx';
 import { PartsBar, Status } from '../parts/marks.tsx';
-import { LastHour } from '../parts/moments.tsx';
 import { LostSince } from '../parts/node_column.tsx';
+import { Events, PastCurves, SpanChoice } from '../parts/past.tsx';
 import { TaskTable } from '../parts/task_table.tsx';
 import { RESOURCES, UsageTile, usageOf } from '../parts/usage.tsx';
 
 /** An hour, at one sample in ten seconds. */
 const MAX_SAMPLES = 360;
+/** Samples that are further apart have a gap between them. */
+const GAP_MS = 45_000;
 
 export function NodePage({ node }: { readonly node: NodeSummary }) {
   const { cluster, figures } = useWorld();
   const { ID, Name, Role, Availability, Address, Platform, Version } = node;
   const tasks = present(cluster.tasksByNode.get(ID));
+  const [span, setSpan] = useState<Span>();
+  const past = usePast(span, `node=${ID}`);
   const ref = reference(node, cluster.nodes.values());
   const networkProblem = figures.nodes.get(ID)?.NetworkProblem;
   const Labels = Object.entries(node.Labels)
@@ -65,13 +71,15 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
       </Heading>
       {networkProblem && <p class="notice bad">Network: {networkProblem}</p>}
       {node.LostSince === undefined ? (
-        <Use node={node} tasks={tasks} />
+        <Use node={node} tasks={tasks} hasCurves={past === undefined} />
       ) : (
         <p class="notice bad">
           <LostSince time={node.LostSince} />
         </p>
       )}
       {Availability === 'drain' && !isLost(node) && <DrainProgress left={tasks.length} />}
+      <SpanChoice present="Hour" span={span} onChange={setSpan} />
+      {past && <PastCurves past={past} />}
       <div class="split">
         <div>
           <Section title="Tasks">
@@ -92,7 +100,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
               }}
             />
           </Section>
-          <LastHour of={ID} />
+          <Events of={ID} past={past} />
         </div>
       </div>
       <CommandLine words={`node ps ${ref}`} />
@@ -100,27 +108,50 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
   );
 }
 
-function Use({ node, tasks }: { readonly node: NodeSummary; readonly tasks: readonly TaskSummary[] }) {
-  const uses = useWorld().figures.nodes;
+interface UseProps {
+  readonly node: NodeSummary;
+  readonly tasks: readonly TaskSummary[];
+  readonly hasCurves: boolean;
+}
+
+function Use({ node, tasks, hasCurves }: UseProps) {
+  const { cluster, figures } = useWorld();
+  const uses = figures.nodes;
   const latest = uses.get(node.ID);
   const samples = useSamples(node.ID, latest);
-  const points = (resource: 'NanoCPUs' | 'MemoryBytes' | 'DiskBytes') =>
-    samples.map((sample) => ({
+  const curve = (title: string, resource: 'NanoCPUs' | 'MemoryBytes' | 'DiskBytes') => {
+    const points = samples.map((sample) => ({
       time: Date.parse(sample.Read),
       value: sample[resource] / (sample[`Total${resource}`] || 1),
     }));
+    const axis = { since: points[0]?.time ?? 0, until: points.at(-1)?.time ?? 0, gapMs: GAP_MS };
+    const marks = cluster.moments.filter(isMark).reverse();
+    return (
+      hasCurves &&
+      axis.since < axis.until && (
+        <Curve
+          title={title}
+          points={points}
+          axis={axis}
+          top={1}
+          unit={(part) => share(part, 1)}
+          marks={marks}
+        />
+      )
+    );
+  };
   return (
     <div class="card tiles three">
       {RESOURCES.map(([title, resource]) => (
         <UsageTile key={title} title={title} usage={usageOf(resource, [node], uses, tasks)}>
-          <Curve title={title} points={points(resource)} />
+          {curve(title, resource)}
         </UsageTile>
       ))}
       <UsageTile
         title="Disk"
         usage={{ used: latest?.DiskBytes, reserved: 0, total: latest?.TotalDiskBytes ?? 0, unit: bytes }}
       >
-        <Curve title="Disk" points={points('DiskBytes')} />
+        {curve('Disk', 'DiskBytes')}
       </UsageTile>
     </div>
   );

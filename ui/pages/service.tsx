@@ -4,6 +4,7 @@ import { partOf } from '../../shared/api/domain_list.ts';
 import { capital } from '../../shared/formats/units.ts';
 import type { ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { useFaultTime } from '../live/clock.ts';
+import { type Span, usePast } from '../live/past.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { taskName } from '../model/cluster.ts';
@@ -22,7 +23,7 @@ import { CommandLine } from '../parts/command_line.tsx';
 import { DomainFaults, DomainSection } from '../parts/domains.tsx';
 import { Facts, Heading, Section, Table, Tile } from '../parts/layout.tsx';
 import { Age, NodeLink, PartsBar, Status } from '../parts/marks.tsx';
-import { LastHour } from '../parts/moments.tsx';
+import { Events, PastCurves, SpanChoice } from '../parts/past.tsx';
 import { PortTable } from '../parts/port_table.tsx';
 import { TaskTable } from '../parts/task_table.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
@@ -38,6 +39,8 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
   const { cluster, figures } = useWorld();
   const now = useFaultTime();
   const { ID, Name, Running, Wanted } = service;
+  const [span, setSpan] = useState<Span>();
+  const past = usePast(span, `service=${ID}`);
   const tasks = cluster.tasksByService.get(ID) ?? [];
   const domains = partOf(
     cluster.domains,
@@ -78,6 +81,8 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         <Tile title="Memory" value={memoryOf(figures.services.get(ID))} />
       </div>
       <UpdateProgress service={service} />
+      <SpanChoice present="Now" span={span} onChange={setSpan} />
+      {past && <PastCurves past={past} />}
       <div class="split">
         <div>
           <Section title="Tasks">
@@ -99,7 +104,7 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         <div>
           <BackupTable service={service} />
           <Settings service={service} />
-          <LastHour of={ID} />
+          <Events of={ID} past={past} />
         </div>
       </div>
       <CommandLine words={`service ps --explain ${Name}`} />

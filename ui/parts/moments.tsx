@@ -1,13 +1,14 @@
 // Entries of the timeline as sentences, newest first.
-import { type Moment, TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
+import type { HistoryMoment } from '../../shared/api/history.ts';
+import { TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
-import { timeOfDay } from '../model/words.ts';
+import { count, timeIn, timeOfDay } from '../model/words.ts';
 import { Section, Table } from './layout.tsx';
 
 const REDRAW_MS = 10_000;
-const RECENT_ROWS = 6;
+export const RECENT_ROWS = 6;
 
 export function useLastHour() {
   const now = useNow(REDRAW_MS);
@@ -16,19 +17,22 @@ export function useLastHour() {
 
 export function Moments({
   moments,
+  spanMs = TIMELINE_SPAN_MS,
   ...rest
 }: {
-  readonly moments: readonly Moment[];
+  readonly moments: readonly HistoryMoment[];
+  readonly spanMs?: number;
   readonly empty: string;
   readonly atFirst?: number;
 }) {
   const { nodes, services } = useWorld().cluster;
-  const sentence = ({ ID, Name, Text, Fault }: Moment) => {
+  const sentence = ({ ID, Name, Text, Fault, Count = 1 }: HistoryMoment) => {
     const service = services.get(ID);
     const link = nodes.has(ID) ? href('node', ID) : service && href('service', service.Name);
     return (
       <p class={Fault ? 'moment bad' : 'moment'}>
         <b>{link === undefined ? Name : <a href={link}>{Name}</a>}</b> {Text}
+        {Count > 1 && <span class="muted"> (after at least {count(Count - 1, 'other failure')})</span>}
       </p>
     );
   };
@@ -36,9 +40,12 @@ export function Moments({
     <div class="moments">
       <Table
         {...rest}
-        rows={moments.map((moment) => ({ ID: String(moment.Serial), moment }))}
+        rows={moments.map((moment, at) => ({ ID: String(moments.length - at), moment }))}
         columns={[
-          ['Time', ({ moment }) => timeOfDay(moment.Time)],
+          [
+            'Time',
+            ({ moment: { Time } }) => (spanMs > TIMELINE_SPAN_MS ? timeIn(spanMs, Time) : timeOfDay(Time)),
+          ],
           ['Event', ({ moment }) => sentence(moment), 'prose'],
         ]}
       />
