@@ -204,10 +204,12 @@ function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'star
     const found = markOf(before) === undefined ? foundMark(on, name, task.nodeId) : undefined;
     return found === undefined ? withNextMark(on, name, before, task) : confirmed(before, found);
   };
+  // A removed service that only had a plan here must not keep the home when the data moves on.
+  const planners = before.writers.filter(({ service }) => tx.byName('service', service).length > 0);
   const born = (): Copy => ({
     ...(before.storage === 'local' ? marked() : before),
     state: 'home',
-    writers: before.state === 'left' || before.mark !== undefined ? [] : before.writers,
+    writers: before.state === 'left' || before.mark !== undefined ? [] : planners,
     apart: readersElsewhere(tx, name, task.nodeId, cause === 'found' ? 0 : SAME_DEPLOY_MS),
   });
   const { restoredAt: _, ...written } = before;

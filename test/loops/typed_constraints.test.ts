@@ -151,6 +151,18 @@ it('a typed constraint that no task had followed gives up nothing in a restored 
   expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'home' }]);
 });
 
+it('a removed service that never started keeps no home when its successor is sent away', async () => {
+  const { behaviour } = scene;
+  scene.behaviour = { ...behaviour, start: () => 'preparing' };
+  await scene.create('first', using(['data'], 'node.id==n1'));
+  await scene.remove('first');
+  scene.behaviour = behaviour;
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.pass();
+  await scene.type('skein service update --constraint-rm node.id==n1 --constraint-add node.id==n2 db');
+  expect(scene.copies()).toEqual({ n1: 'left', n2: 'home' });
+});
+
 it('the refusal first frees the service of its old constraint', async () => {
   await scene.create('db', using(['data'], 'node.id==n1'));
   const deploy = () => scene.change('db', using(['data'], 'node.id==n3'));
