@@ -14,6 +14,7 @@ import type { Host } from './host/host.ts';
 import { readHostSummary } from './host/summary.ts';
 import type { DaemonParts } from './parts.ts';
 import { daemonId } from './root/daemon_id.ts';
+import { searchNode } from '../worker/kept_logs/node_search.ts';
 
 export interface ApiBackendDependencies {
   readonly clock: Clock;
@@ -45,6 +46,16 @@ export async function createApiBackend(
     backups: () => parts.backups,
     living: parts.runtime.living,
     outlets: parts.runtime.outlets,
+    keepsLogs: () => parts.keptLogs.isOn,
+    logSearch: {
+      clock,
+      searchNode: (query, signal) =>
+        searchNode(
+          { clock, kept: parts.keptLogs, runtime: parts.runtime, tasks: parts.tasks },
+          query,
+          signal,
+        ),
+    },
     files: parts.files,
     directChannels: parts.directChannels,
     measures: parts.measures,

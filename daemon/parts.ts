@@ -60,6 +60,8 @@ import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
 import { guardServers } from './workload/server_guard.ts';
 import { TaskContainers } from './workload/task_containers.ts';
+import { KeptLogs } from '../worker/kept_logs/kept_logs.ts';
+import { labelOf } from '../worker/kept_logs/task_label.ts';
 
 /** Docker Hub's API and search. Only these lines name them. Everything else, tests too, is told where Docker Hub is. */
 const DOCKER_HUB_API = 'registry-1.docker.io';
@@ -86,6 +88,8 @@ export interface DaemonParts {
   readonly volumes: LocalVolumes;
   readonly volumeMoves: VolumeMoves;
   readonly runtime: ContainerRuntime;
+  readonly keptLogs: KeptLogs;
+  readonly tasks: AgentView['tasks'];
   readonly measures: ContainerMeasures;
   readonly sampler: Sampler;
   readonly unsentStates: AgentView['unsentStates'];
@@ -122,12 +126,24 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   // A balancer that the kernel lacks is refused now, not when the node enters a cluster.
   const balancer = chooseBalancer(options.balancer, homeNamespace()).program;
   const confinement = confinementOf(dependencies, options);
+  const keptLogs: KeptLogs = new KeptLogs(
+    {
+      clock,
+      log: log.child({ part: 'kept logs' }),
+      labelOf: (id) => {
+        const found = task(id);
+        return found && labelOf(found, runtime.get(id)?.logDetails);
+      },
+    },
+    { root },
+  );
   const runtime: ContainerRuntime = new ContainerRuntime(
     {
       clock,
       random,
       log: log.child({ part: 'runtime' }),
       ...confinement,
+      logKeeper: keptLogs,
       emit: containerEvents({
         emit: events.emit,
         images,
@@ -221,6 +237,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     marks,
     guardMounts,
     runtime,
+    keptLogs,
     sampler,
     claims,
     network,
@@ -260,6 +277,8 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     volumes,
     volumeMoves: new VolumeMoves({ clock, volumes }),
     runtime,
+    keptLogs,
+    tasks,
     measures,
     network,
     userNetworks,
@@ -280,6 +299,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       counting,
       sampler,
       startOnly(() => images.start()),
+      keptLogs,
       runtime,
       files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),

@@ -1,6 +1,7 @@
 // --since and --until: a duration before now, a date (RFC 3339, in part), or Unix seconds; to Unix seconds.
 import { UsageError } from '../errors.ts';
 import { parseDuration } from '../flags/duration.ts';
+import { durationNs, UNITS_WITH_DAYS } from '../../shared/formats/duration.ts';
 
 const DATE = /^\d{4}-\d{2}-\d{2}(?:T\d{2}(?::\d{2}(?::\d{2}(?:\.\d{1,9})?)?)?(?:Z|[+-]\d{2}:\d{2})?)?$/;
 
@@ -18,9 +19,9 @@ export function parseTime(text: string, nowMs: number): string {
     }
   }
   if (/^[+-]?(\d|\.)/.test(text)) {
-    return seconds(nowMs - parseDuration(text) / 1e6);
+    return seconds(nowMs - (durationNs(text, UNITS_WITH_DAYS) ?? parseDuration(text)) / 1e6);
   }
-  throw new UsageError(`'${text}' is not a time: write 10m, 2026-01-02T13:23:37Z or Unix seconds`);
+  throw new UsageError(`'${text}' is not a time: write 10m, 3d, 2026-01-02T13:23:37Z or Unix seconds`);
 }
 
 function seconds(ms: number): string {

@@ -53,13 +53,24 @@ function decode(text: string): string {
   }
 }
 
+/** `web.2.x7k…@h3    | `, padded where the slot has fewer digits than the service's highest. */
+export function prefixText(
+  { service, slot, taskId, node }: Readonly<Record<'service' | 'slot' | 'taskId' | 'node', string>>,
+  present: Service | undefined,
+  options: Omit<PrefixOptions, 'noResolve'>,
+): string {
+  const id = options.noTrunc ? taskId : shortId(taskId);
+  const name = options.noTaskIds ? `${service}.${slot}` : `${service}.${slot}.${id}`;
+  const slotDigits = String(present?.Spec.Mode?.Replicated?.Replicas ?? 1).length;
+  return `${name}@${node}${' '.repeat(Math.max(0, slotDigits - slot.length))}    | `;
+}
+
 export class LogPrefix {
   private readonly tasks: ManyById<Task>;
   private readonly options: PrefixOptions;
   private readonly names: Names;
   private readonly slots = new Map<string, Promise<string>>();
-  /** Digits of the highest slot, so that names align. */
-  private readonly slotDigits: number;
+  private readonly service: Service | undefined;
 
   /** @param service undefined for the logs of one task */
   constructor(api: Client, options: PrefixOptions, service: Service | undefined) {
@@ -69,20 +80,16 @@ export class LogPrefix {
     );
     this.options = options;
     this.names = new Names(api, options);
-    this.slotDigits = String(service?.Spec.Mode?.Replicated?.Replicas ?? 1).length;
+    this.service = service;
   }
 
-  /** `web.2.x7k…@h3    | `, padded where slots have fewer digits than others. */
   async of({ nodeId, serviceId, taskId }: Details): Promise<string> {
     const [service, node, slot] = await Promise.all([
       this.names.service(serviceId),
       this.names.node(nodeId),
       this.slot(taskId, nodeId),
     ]);
-    const id = this.options.noTrunc ? taskId : shortId(taskId);
-    const name = this.options.noTaskIds ? `${service}.${slot}` : `${service}.${slot}.${id}`;
-    const padding = ' '.repeat(Math.max(0, this.slotDigits - slot.length));
-    return `${name}@${node}${padding}    | `;
+    return prefixText({ service, slot, taskId, node }, this.service, this.options);
   }
 
   private slot(taskId: string, nodeId: string): Promise<string> {

@@ -77,4 +77,64 @@ describe('service logs', () => {
       stderr: 'error from daemon in stream: error reading the logs: the leader changed\n',
     });
   });
+
+  const Tasks = [
+    {
+      ID: 'gone0123456789',
+      ServiceID: 's',
+      ServiceName: 'old',
+      Slot: 2,
+      NodeID: 'n',
+      NodeName: 'h3',
+      Tty: false,
+      Details: 'a=b',
+    },
+  ];
+  const Time = '2026-11-20T12:00:00.000000000Z';
+  const Lines = [
+    { Time, Task: 0, Stream: 'stdout', Text: 'paid' },
+    { Time, Task: 0, Stream: 'stderr', Text: 'lost' },
+  ];
+  const searched = (...records: readonly object[]) => ({
+    'GET /services': { json: [] },
+    'GET /skein/logs': { bytes: records.map((record) => `${JSON.stringify(record)}\n`).join('') },
+  });
+
+  it.each([
+    ['service logs old', 'old.2.gone01234567@h3    | paid\n'],
+    ['service logs -t --no-task-ids --details old', `${Time} old.2@h3    | a=b paid\n`],
+    ['service logs --no-resolve --no-trunc old', 's.2.gone0123456789@n    | paid\n'],
+    ['stack logs --raw --stack shop old', 'paid\n'],
+  ])('%s names a task that is gone', async (line, stdout) => {
+    daemon.answers = searched({ Warning: 'h2 is down' }, { Tasks, Lines });
+    expect(await run(line)).toEqual({
+      code: 0,
+      stdout,
+      stderr: expect.stringMatching(/^h2 is down\n.*lost\n$/),
+    });
+  });
+
+  it('send the range in days and the pattern, and fail if the search does', async () => {
+    daemon.answers = searched({ Error: 'the leader changed' });
+    expect((await run('service logs --since 3d --until 1d --grep a.b old')).code).toBe(1);
+    const { query } = daemon.request('GET /skein/logs');
+    expect(Number(query.get('until')) - Number(query.get('since'))).toBeCloseTo(2 * 86_400);
+    expect(query.get('grep')).toBe('a.b');
+    expect((await run('service logs --since 1d --until 3d old')).stderr).toContain('the range is empty');
+  });
+
+  it('never print unfiltered lines where the cluster cannot search', async () => {
+    daemon.answers = answers(frame(1, 'plain\n'));
+    expect(await run('service logs --raw --grep x web')).toMatchObject({ code: 1, stdout: '' });
+    daemon.answers = {
+      ...daemon.answers,
+      'GET /skein/logs': { status: 501, json: { message: 'upgrade h2 first' } },
+    };
+    expect(await run('service logs --raw --grep x web')).toMatchObject({ code: 1, stdout: '' });
+    expect(await run('service logs --raw web')).toEqual({
+      code: 0,
+      stdout: 'plain\n',
+      stderr: expect.stringMatching(/^Warning: only the tasks that exist are shown.*upgrade h2 first\n$/),
+    });
+  });
 });

@@ -6,14 +6,16 @@ import { changeSpec, SPEC_FLAGS } from './flags.ts';
 import { HTTPS_FLAGS, withHttps } from './https.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 import { PRIVILEGE_FLAGS, withPrivileges } from './privileges.ts';
+import { LOG_KEEP_FLAGS, withLogKeep } from './log_keep.ts';
 
-const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS };
+const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS, ...LOG_KEEP_FLAGS };
 
 export const command = defineCommand({
   usage: 'swarm update [OPTIONS]',
   summary: 'Update the swarm',
   examples: [
     ['swarm update --task-history-limit 2', 'keep two dead tasks of each slot'],
+    ['swarm update --log-keep 30d --log-keep-size 4g', 'keep the logs of removed tasks for a month'],
     ['swarm update --autolock=true', 'restarted managers wait for the key that this prints'],
     ['swarm update --cert-expiry 720h', 'give node certificates thirty days'],
     ['swarm update --allow-privilege devices', 'let services use --device'],
@@ -27,9 +29,10 @@ export const command = defineCommand({
       throw new UsageError('nothing to update: give at least one option');
     }
     const { Version, Spec } = await api.get<Swarm>('/swarm');
+    const spec = await withLogKeep(api, withPrivileges(Spec, flags), flags);
     await api.post('/swarm/update', {
       query: { version: Version.Index },
-      body: await changeSpec(await withHttps(withPrivileges(Spec, flags), flags, changed), flags, changed),
+      body: await changeSpec(await withHttps(spec, flags, changed), flags, changed),
     });
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {

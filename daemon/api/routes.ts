@@ -43,6 +43,7 @@ import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/vo
 import { operationRoutes } from './operations/operations.ts';
 import { dataMoveRoutes } from './volumes/data_moves.ts';
 import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
+import { type LogSearchBackend, logSearchRoutes } from './logs/routes.ts';
 
 /** `daemon/api_backend.ts` makes it of the daemon's parts. */
 export interface Backend
@@ -61,6 +62,7 @@ export interface Backend
     BuildBackend,
     BackupBackend,
     ExecBackend,
+    LogSearchBackend,
     RemoteBackend,
     CommitBackend {}
 
@@ -81,6 +83,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   serviceRoutes,
   adviceRoutes,
   logRoutes,
+  logSearchRoutes,
   networkRoutes,
   networkPruneRoutes,
   networkCheckRoutes,

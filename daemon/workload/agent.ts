@@ -40,6 +40,7 @@ import { ManagerConnections } from './manager_connections.ts';
 import type { NodeNetwork } from './node_network.ts';
 import type { NodeState } from '../node/state_file.ts';
 import type { AgentHandle } from '../node/membership.ts';
+import type { KeptLogs } from '../../worker/kept_logs/kept_logs.ts';
 
 export interface AgentParts {
   readonly clock: Clock;
@@ -50,6 +51,7 @@ export interface AgentParts {
   readonly marks: DataMarks;
   readonly guardMounts: MountGuard;
   readonly runtime: ContainerRuntime;
+  readonly keptLogs: KeptLogs;
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
   readonly network: NodeNetwork;
@@ -130,6 +132,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
     },
     { nodeId, description, ...addressesIn(state) },
   );
+  agent.onSession(({ logRetention }) => parts.keptLogs.setRetention(logRetention));
   const stopSharing = shareImages(parts.images, agent, connections);
   const unsubscribe = identity.onChange((renewed) => {
     // A node trusts two roots only during a rotation. It then opens a new session with its new certificate, because
@@ -187,6 +190,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await entry.end();
       await tasks.endAll();
       await tasks.stop();
+      await parts.keptLogs.eraseAll();
       await stopSharing();
       await parts.network.leave();
       connections.close();
@@ -261,6 +265,7 @@ export async function endRemains(parts: AgentParts, place: NodePlace): Promise<v
   await tasks.start();
   await tasks.endAll();
   await tasks.stop();
+  await parts.keptLogs.eraseAll();
   parts.claims.leave();
   await parts.network.leave();
   await rm(join(place.root, 'agent'), { recursive: true, force: true });

@@ -115,9 +115,9 @@ export class TaskContainers {
     return this.dependencies.runtime.logBytes(taskId);
   }
 
-  /** Removes the container of an ended task, with its log. */
+  /** Removes the container of an ended task. The node keeps its log. */
   remove(taskId: Id, record: ContainerView['record']): Promise<void> {
-    return taskEnding(this.dependencies, taskId, record).remove({ force: false });
+    return taskEnding(this.dependencies, taskId, record).remove({ force: false, keepsLog: true });
   }
 
   isRunning(taskId: Id): boolean {

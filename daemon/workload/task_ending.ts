@@ -17,13 +17,18 @@ const CLEAN_LIMIT_MS = 30_000;
 /** The runtime has no event for "cleaned", so the removal polls. */
 const POLL_MS = 25;
 
+interface Removal {
+  readonly force: boolean;
+  readonly keepsLog?: boolean;
+}
+
 export interface TaskEnding {
   /** False if it did not run. */
   stop(wish: StopWish): Promise<boolean>;
   /** @throws SkeinError `container-not-running` */
   kill(signal: string): Promise<void>;
-  /** Removes its log too. Named volumes stay. @throws SkeinError if it runs and `force` is not set */
-  remove(options: { readonly force: boolean }): Promise<void>;
+  /** Erases its log, unless `keepsLog` is set. Named volumes stay. @throws SkeinError if it runs and `force` is not set */
+  remove(options: Removal): Promise<void>;
 }
 
 export function taskEnding(
@@ -55,7 +60,7 @@ export function taskEnding(
     }
   }
 
-  async function remove({ force }: { readonly force: boolean }): Promise<void> {
+  async function remove({ force, keepsLog = false }: Removal): Promise<void> {
     if (isRunning()) {
       if (!force) {
         throw stillRunning(name, 'running');
@@ -71,7 +76,7 @@ export function taskEnding(
       }
       await clock.sleep(POLL_MS);
     }
-    await runtime.remove(id);
+    await runtime.remove(id, keepsLog ? 'keep' : 'erase');
     runtime.emit(id, 'destroy');
   }
 

@@ -24,7 +24,7 @@ import { beginningOf } from '../../shared/text.ts';
 import type { Store, StoreEvent } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { CHANNEL_MESSAGES } from './channel.ts';
-import { checkedDetails } from './details.ts';
+import { checkedDetails } from '../../shared/logging/details.ts';
 import {
   badRequest,
   listenerReplaced,
@@ -200,7 +200,7 @@ export class LogBroker implements LogService, Startable {
           message.data.length > MAX_LOG_LINE_BYTES
             ? new Uint8Array(message.data.subarray(0, MAX_LOG_LINE_BYTES))
             : message.data;
-        const { details: told = '', ...line } = message;
+        const { details: told = '', isWarning: _, ...line } = message;
         const details = checkedDetails(told);
         accepted.push({
           ...line,

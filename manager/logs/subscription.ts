@@ -214,6 +214,7 @@ export class Subscription {
       nanos: 0,
       stream: 'stderr',
       data: Buffer.from(text),
+      isWarning: true,
     };
   }
 }

@@ -24,3 +24,9 @@ export function patternTest(pattern: string): (text: string) => boolean {
   const compiled = compile(pattern);
   return (text) => text === pattern || (compiled instanceof RE2JS && compiled.test(text));
 }
+
+/** Tests whether the pattern is found in a text. Check it with `patternMistake` first. */
+export function patternSearch(pattern: string): (text: string) => boolean {
+  const compiled = RE2JS.compile(pattern);
+  return (text) => compiled.test(text);
+}

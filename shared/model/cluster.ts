@@ -47,6 +47,12 @@ export interface LogDriver {
   readonly options: Readonly<Record<string, string>>;
 }
 
+/** What each node keeps of the logs of removed tasks. With 0 in either field, it keeps none. */
+export interface LogRetention {
+  readonly maxAgeMs: number;
+  readonly maxBytes: number;
+}
+
 /** The root that replaces the present one as soon as every node has a certificate from it. */
 export interface RootRotation {
   readonly certPem: string;

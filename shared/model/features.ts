@@ -63,6 +63,8 @@ const FEATURES = [
   'compose-keys',
   // Records of operations, stacks and releases. Only managers need it.
   'operations',
+  // The cluster's limits for kept logs. A node that lists it keeps the logs of removed tasks, and searches them.
+  'kept-logs',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -13,6 +13,7 @@ import type { Task, TaskStatus } from '../model/task.ts';
 import type { NetworkView } from '../model/networks/view.ts';
 import type { ViewRevision } from '../model/networks/view_revision.ts';
 import type { CallContext } from './peer.ts';
+import type { LogRetention } from '../model/cluster.ts';
 
 /** A heartbeat period below this share of the last one is a new setting, and not the leader's jitter. */
 export const SHORTENED_SHARE = 0.75;
@@ -149,6 +150,8 @@ export type DispatcherMessage =
       readonly dataPathPort: number;
       /** The roots that the node should trust: a difference makes it renew. Empty while it waits for its turn. */
       readonly rootCertPem: string;
+      /** Absent: the default. */
+      readonly logRetention?: LogRetention;
     }
   /**
    * `full` replaces all assignments. `increment` applies to the set with the number `base` and makes it `sequence`.

@@ -33,6 +33,8 @@ export interface LogMessage {
   readonly data: Uint8Array;
   /** What the log driver's options want to be said of the line: `key=value,…`, escaped as in a URL. */
   readonly details?: string;
+  /** No container wrote it: the leader says that this node's lines are missing. */
+  readonly isWarning?: true;
 }
 
 /** Told to an agent: start or stop sending. */

@@ -1,13 +1,15 @@
 // Secrets and configs as containers find them, and that a secret is never on a disk of a worker; service logs gathered from
 // all nodes.
+import { readdir } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
 import { useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { hostnameOf, messageOf } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { runDirectoryOf, stateOf } from './support/lab.ts';
+import { lab, runDirectoryOf, stateOf } from './support/lab.ts';
 import { SECOND, service } from './support/services.ts';
 import { inside } from './support/traffic.ts';
+import { isId } from '../../shared/ids.ts';
 
 const SECRET = 'the-password-is-Tr0ub4dor-and-3';
 const CONFIG = 'colour=blue\nhost={{.Node.Hostname}}\npassword={{secret "db-password"}}\n';
@@ -189,5 +191,20 @@ describe('service logs', () => {
     const tail = await cluster.on('h2').ask('GET', '/services/chatty/logs?stdout=1&tail=1');
     expect([...tail.text.matchAll(/line \d+ of/g)]).toHaveLength(3);
     await cluster.remove('chatty');
+  });
+
+  test('of a removed service are searched on all nodes, until the cluster keeps none', async () => {
+    const skein = async (line: string) => (await lab.exec('h2', ['skein', ...line.split(' ')])).stdout;
+    const kept = async () => (await readdir(`${stateOf('h3')}/logs`).catch(() => [])).filter(isId);
+    await eventually('the hand-over on the worker', 30_000, async () => (await kept()).length > 0);
+    const found = await skein('service logs -t --since 3d --grep line.[01].of chatty');
+    const lines = found.trimEnd().split('\n');
+    expect(found).toMatch(/^\S+Z chatty\.\d\.\w{12}@h3 {4}\| line 1 of \w+$/m);
+    expect(lines).toHaveLength(6);
+    expect(lines).toEqual(lines.toSorted());
+    expect(await skein('service logs --until 1d chatty')).toBe('');
+    expect((await cluster.on('h2').ask('GET', '/services/chatty/logs?stdout=1')).status).toBe(404);
+    await skein('swarm update --log-keep 0');
+    await eventually('the end of the kept logs', 30_000, async () => (await kept()).length === 0);
   });
 });

@@ -15,6 +15,9 @@ export type Limit = readonly [
 
 const NOT_LOADED = 'The project is refused.';
 const REFUSED = 'The command is refused.';
+const GIVES_WAY = 'The service that holds the most gives way.';
+const NO_SEARCH = 'Only the tasks that exist are shown, with a warning. `--grep` is refused.';
+const LINES_MISSING = "The reader is told that this node's lines are missing.";
 const WAITS = 'The rest waits.';
 
 export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
@@ -232,13 +235,41 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
     ['Length of a line', 'shared/protocol', 'MAX_LOG_LINE_BYTES', 'bytes', 'It comes in several parts.'],
     ['Lines of `--tail`', 'worker/runtime', 'TAIL_MAX_LINES', 'count', 'Only so many are shown.'],
+    [
+      'Age of kept logs, unless `--log-keep` says otherwise',
+      'shared/logging',
+      'DEFAULT_KEPT_MS',
+      'ms',
+      'They are removed.',
+    ],
+    [
+      'Kept logs of a node, unless `--log-keep-size` says otherwise',
+      'shared/logging',
+      'DEFAULT_KEPT_BYTES',
+      'bytes',
+      GIVES_WAY,
+    ],
+    ['Kept log files of a node', 'worker/kept_logs', 'MAX_KEPT_FILES', 'count', GIVES_WAY],
+    ['Log files that wait for compression', 'worker/kept_logs', 'MAX_WAITING_BYTES', 'bytes', GIVES_WAY],
+    ['Characters of `--grep`', 'shared/logging', 'MAX_PATTERN_LENGTH', 'count', REFUSED],
+    [
+      'Nodes of a cluster that searches its logs',
+      'daemon/api/logs',
+      'MAX_SEARCHED_NODES',
+      'count',
+      NO_SEARCH,
+    ],
+    ['Searches of one manager at once', 'daemon/api/logs', 'MAX_SEARCHES', 'count', NO_SEARCH],
+    ['Nodes of these searches together', 'daemon/api/logs', 'MAX_SEARCH_CHANNELS', 'count', NO_SEARCH],
+    ['Wait until a node begins its search', 'daemon/api/logs', 'FIRST_RECORD_MS', 'ms', LINES_MISSING],
+    ['Silence of a node during its search', 'daemon/api/logs', 'SILENT_NODE_MS', 'ms', LINES_MISSING],
     ['Readers of `service logs` at once', 'manager/logs', 'MAX_SUBSCRIPTIONS', 'count', REFUSED],
     [
       'Readers of `service logs` that one node serves at once',
       'worker/agent',
       'SUBSCRIPTIONS_MAX',
       'count',
-      "The reader is told that this node's lines are missing.",
+      LINES_MISSING,
     ],
   ],
   History: [

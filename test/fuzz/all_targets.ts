@@ -6,6 +6,7 @@ import { registryTarget, uploadTarget } from './targets/registry.ts';
 import { restTarget } from './targets/rest.ts';
 import { wireTargets } from './targets/wire.ts';
 import { workerTargets } from './targets/worker.ts';
+import { logTargets } from './targets/logs.ts';
 
 export async function allTargets(): Promise<readonly FuzzTarget[]> {
   return [
@@ -15,6 +16,7 @@ export async function allTargets(): Promise<readonly FuzzTarget[]> {
     registryTarget(),
     uploadTarget(),
     ...workerTargets(),
+    ...logTargets(),
     ...(await wireTargets()),
     ...composeTargets(),
   ];

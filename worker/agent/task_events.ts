@@ -48,10 +48,10 @@ export class TaskEvents {
     }
   }
 
-  /** Its container and its log are removed. */
+  /** Its container is removed. The node keeps its log. */
   async remove(): Promise<void> {
     const existed = this.runtime.get(this.id) !== undefined;
-    await this.runtime.remove(this.id);
+    await this.runtime.remove(this.id, 'keep');
     if (existed) {
       this.runtime.emit(this.id, 'destroy');
     }

@@ -9,6 +9,7 @@ import type { AppArmorSource } from './bundle/container_bundles.ts';
 import type { DockerPaths } from './host/docker_paths.ts';
 import type { HostFacts, RuntimePrograms } from './host/host_facts.ts';
 import type { UserRemap } from './remap/user_remap.ts';
+import type { LogKeeper } from './logs/log_rotation.ts';
 
 export interface RuntimeDependencies {
   readonly clock: Clock;
@@ -22,6 +23,8 @@ export interface RuntimeDependencies {
   readonly dockerPaths?: DockerPaths;
   /** Undefined without `--userns-remap`. */
   readonly remap?: UserRemap | undefined;
+  /** Absent: a log ends with its container. */
+  readonly logKeeper?: LogKeeper;
   /** Absent: nobody reads events. */
   readonly emit?: EmitContainerEvent;
 }

@@ -263,9 +263,18 @@ export class ContainerRuntime implements Startable {
       .catch(ignoreFullDisk);
   }
 
-  /** Like `clean`, but removes the log too and forgets the container. */
-  async remove(id: string): Promise<void> {
+  /**
+   * Like `clean`, but removes the log too and forgets the container.
+   * @param log `keep` gives the log to the keeper first. `erase` also deletes what the keeper has of it.
+   */
+  async remove(id: string, log?: 'keep' | 'erase'): Promise<void> {
     await this.clean(id);
+    const state = this.states.get(id);
+    if (log === 'erase') {
+      await this.logs.erase(id);
+    } else if (log === 'keep' && state !== undefined) {
+      await this.logs.handOver(state);
+    }
     await this.outlets.remove(id);
     await this.states.written(id);
     this.states.forget(id);

@@ -2,7 +2,7 @@
 // so lines are held back until all are here, or for a moment while they are followed.
 import type { Context } from '../../context.ts';
 import { writePaced } from '../../paced_write.ts';
-import type { LogLine } from '../../service/logs.ts';
+import type { LogLine } from '../../service/task_logs.ts';
 
 /** Memory for the lines that are held back. More are sorted in parts. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;

@@ -25,6 +25,9 @@ export interface Target {
   readonly words: readonly string[];
 }
 
+/** The first word is neither a stack nor a service of the folder's project. */
+export class UnknownTarget extends CliError {}
+
 /** @returns undefined if there is no compose file @throws ComposeError */
 export async function folderProject(context: Context, flags: ProjectFlags) {
   // Most commands with a name need no parser of YAML.
@@ -105,7 +108,7 @@ export async function findTarget(
   }
   if (!isStack && word !== project.name) {
     const hint = suggestion(word, project.keys);
-    throw new CliError(`${nothingFound(word).message}, and ${project.name} has no such service${hint}`);
+    throw new UnknownTarget(`${nothingFound(word).message}, and ${project.name} has no such service${hint}`);
   }
   return { stack: word, words };
 }

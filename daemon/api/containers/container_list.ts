@@ -13,13 +13,17 @@ import { shownImage } from '../images/json/shown_image.ts';
 import { writeContainerSummary } from './json/container_summary.ts';
 import { Query } from '../request.ts';
 import type { EventBackend } from '../system/events.ts';
+import type { LogSearchBackend } from '../logs/routes.ts';
 
 export interface ContainerListBackend extends ContainerSource, EventBackend, ImageUsageSource {
   readonly images: ImageStore;
   readonly userNetworks: UserNetworks;
 }
 
-export function containerListRoutes(app: FastifyInstance, backend: ContainerListBackend): void {
+export function containerListRoutes(
+  app: FastifyInstance,
+  backend: ContainerListBackend & Pick<LogSearchBackend, 'keepsLogs'>,
+): void {
   const { containers, taskContainers, images } = backend;
   const imageOf = ({ record }: ContainerView) => images.find(record.imageId);
   const subnetsOf = (networkId: string) => backend.userNetworks.get(networkId)?.subnets ?? [];
@@ -88,8 +92,8 @@ export function containerListRoutes(app: FastifyInstance, backend: ContainerList
     }
     for (const view of backend.taskContainers.list()) {
       if (view.taskId !== undefined && view.status === 'exited' && passes(view)) {
-        // The log is all that an ended task keeps.
-        bytes += await backend.taskContainers.logBytes(view.taskId);
+        // The log is all that an ended task has.
+        bytes += backend.keepsLogs() ? 0 : await backend.taskContainers.logBytes(view.taskId);
         await backend.taskContainers.remove(view.taskId, view.record);
         removed.push(view.record.id);
       }

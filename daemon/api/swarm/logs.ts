@@ -77,6 +77,10 @@ export function readLogOptions(query: Query): LogOptions {
   if (!stdout && !stderr) {
     throw new SkeinError('invalid', 'no-stream', 'Bad parameters: you must choose at least one stream');
   }
+  return { stdout, stderr, ...readLogRange(query) };
+}
+
+export function readLogRange(query: Query): Omit<LogOptions, 'stdout' | 'stderr'> {
   const tail = query.string('tail');
   const lines = tail === '' || tail === 'all' ? -1 : Number(tail);
   if (!Number.isSafeInteger(lines)) {
@@ -84,8 +88,6 @@ export function readLogOptions(query: Query): LogOptions {
   }
   return {
     follow: query.boolean('follow'),
-    stdout,
-    stderr,
     tail: Math.max(-1, lines),
     // The managers forward whole microseconds. Rounding must not cut off a line that was asked for.
     since: Math.floor((query.time('since') ?? 0) * US_PER_MS) / US_PER_MS,

@@ -32,6 +32,7 @@ import { containerLabelChecks } from './container_labels.ts';
 import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
 import { swapChecks } from './swap.ts';
+import { retentionLabels, retentionMistake } from '../../../shared/logging/log_retention.ts';
 
 type ServiceCheck = PartCheck<ServiceSpec>;
 
@@ -144,7 +145,17 @@ const CHECKS: readonly ServiceCheck[] = [
 
 /** Checks the policy about privileges, and the log driver that tasks get if their service names none. */
 export function clusterChecks(view: ReadView): readonly PartCheck<ClusterSpec>[] {
-  return [policyCheck(view), ...logChecks<ClusterSpec>(view, ({ taskDefaults }) => taskDefaults.logDriver)];
+  const retention = ({ labels }: ClusterSpec) => retentionLabels(labels);
+  return [
+    policyCheck(view),
+    ...logChecks<ClusterSpec>(view, ({ taskDefaults }) => taskDefaults.logDriver),
+    checkParts(retention, retentionMistake),
+    checkParts(
+      retention,
+      () => upgradeProblem(view.all('node'), 'kept-logs', 'a limit for kept logs'),
+      notSupported,
+    ),
+  ];
 }
 
 function logChecks<Spec>(

@@ -4,6 +4,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { DispatcherMessage, ManagerPeer } from '../../../shared/protocol/dispatcher.ts';
 import type { ReadView } from '../../store/api.ts';
+import { retentionOf } from '../../../shared/logging/log_retention.ts';
 
 /** Managers that an agent may dial, by node id. */
 export function managersOf(view: ReadView): readonly ManagerPeer[] {
@@ -33,7 +34,12 @@ export function sessionInfo(
 }
 
 function factsOf(cluster: Cluster) {
-  return { dataPathPort: cluster.dataPathPort, rootCertPem: trustedRoots(cluster.rootCa) };
+  const logRetention = retentionOf(cluster.spec.labels);
+  return {
+    dataPathPort: cluster.dataPathPort,
+    rootCertPem: trustedRoots(cluster.rootCa),
+    ...(logRetention && { logRetention }),
+  };
 }
 
 /** Whether agents would see no difference. Each removal of a node changes the cluster. */

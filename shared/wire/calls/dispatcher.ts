@@ -354,6 +354,7 @@ function encodeSession(message: FromDispatcher<'session'>): Encoded<SessionInfo_
     overlayIndex: message.overlayIndex,
     dataPathPort: message.dataPathPort,
     rootCertPem: message.rootCertPem,
+    logRetention: message.logRetention,
   };
 }
 
@@ -369,6 +370,12 @@ function decodeSession(wire: SessionInfo__Output): DispatcherMessage {
     overlayIndex: wire.overlayIndex,
     dataPathPort: integer(wire.dataPathPort, 'SessionInfo.data_path_port'),
     rootCertPem: wire.rootCertPem,
+    ...(wire.logRetention && {
+      logRetention: {
+        maxAgeMs: integer(wire.logRetention.maxAgeMs, 'LogRetention.max_age_ms'),
+        maxBytes: integer(wire.logRetention.maxBytes, 'LogRetention.max_bytes'),
+      },
+    }),
   };
 }
 

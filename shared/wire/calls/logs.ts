@@ -90,6 +90,7 @@ function encodeMessage(message: LogMessage): Encoded<LogMessage__Output> {
     stream: logStream.encode(message.stream),
     data: message.data,
     details: message.details ?? '',
+    isWarning: message.isWarning === true,
   };
 }
 
@@ -103,6 +104,7 @@ function decodeMessage(wire: LogMessage__Output): LogMessage {
     stream: logStream.decode(wire.stream, 'LogMessage.stream'),
     data: decodeBytes(wire.data),
     ...(wire.details === '' ? {} : { details: wire.details }),
+    ...(wire.isWarning && { isWarning: true }),
   };
 }
 

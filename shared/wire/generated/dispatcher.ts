@@ -72,6 +72,7 @@ import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Ou
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
+import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from './skein/v1/LogRetention.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { MadeBackup as _skein_v1_MadeBackup, MadeBackup__Output as _skein_v1_MadeBackup__Output } from './skein/v1/MadeBackup.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
@@ -269,6 +270,7 @@ export interface ProtoGrpcType {
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
+      LogRetention: MessageTypeDefinition<_skein_v1_LogRetention, _skein_v1_LogRetention__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       MadeBackup: MessageTypeDefinition<_skein_v1_MadeBackup, _skein_v1_MadeBackup__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>

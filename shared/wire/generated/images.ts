@@ -89,6 +89,7 @@ import type { KeptImage as _skein_v1_KeptImage, KeptImage__Output as _skein_v1_K
 import type { KeptImages as _skein_v1_KeptImages, KeptImages__Output as _skein_v1_KeptImages__Output } from './skein/v1/KeptImages.ts';
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
+import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from './skein/v1/LogRetention.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { MadeBackup as _skein_v1_MadeBackup, MadeBackup__Output as _skein_v1_MadeBackup__Output } from './skein/v1/MadeBackup.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
@@ -305,6 +306,7 @@ export interface ProtoGrpcType {
       KeptImages: MessageTypeDefinition<_skein_v1_KeptImages, _skein_v1_KeptImages__Output>
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
+      LogRetention: MessageTypeDefinition<_skein_v1_LogRetention, _skein_v1_LogRetention__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       MadeBackup: MessageTypeDefinition<_skein_v1_MadeBackup, _skein_v1_MadeBackup__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>

@@ -45,6 +45,8 @@ import { type Harness, harness } from '../control_harness.ts';
 import { idleContainers, idleRuntime } from './idle_containers.ts';
 import { cluster, node } from '../objects.ts';
 import { loneImages } from '../images/lone_images.ts';
+import { KeptLogs } from '../../../worker/kept_logs/kept_logs.ts';
+import { searchNode } from '../../../worker/kept_logs/node_search.ts';
 
 export const SELF = 'node00000000000000000self';
 
@@ -296,6 +298,7 @@ function backendOf(
   const volumes = new LocalVolumes({ clock: systemClock, log: silentLogger, emit: events.emit }, { root });
   const containers = idleContainers(images, runtime, root, volumes);
   const files = new ContainerFiles({ clock: systemClock, runtime, images, volumes });
+  const kept = new KeptLogs({ clock: systemClock, log: silentLogger, labelOf: () => undefined }, { root });
   return {
     node: simulated,
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
@@ -339,6 +342,12 @@ function backendOf(
     execs: runtime.execs,
     living: runtime.living,
     outlets: runtime.outlets,
+    keepsLogs: () => kept.isOn,
+    logSearch: {
+      clock: systemClock,
+      searchNode: (query, signal) =>
+        searchNode({ clock: systemClock, kept, runtime, tasks: () => [] }, query, signal),
+    },
     measures: new ContainerMeasures({
       clock: systemClock,
       placesOf: (id) => runtime.living.countersOf(id),

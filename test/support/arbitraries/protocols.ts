@@ -199,6 +199,7 @@ export const dispatcherMessage: fc.Arbitrary<DispatcherMessage> = fc.oneof(
       overlayIndex: fc.nat(65279),
       dataPathPort: fc.nat(65535),
       rootCertPem: text,
+      logRetention: fc.record({ maxAgeMs: count, maxBytes: count }, plain),
     },
     plain,
   ),

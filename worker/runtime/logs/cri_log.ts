@@ -164,6 +164,11 @@ export class LogParser {
     return this.joiner.isWithin;
   }
 
+  /** True while the next piece of a stream would continue a line. */
+  get hasOpenLine(): boolean {
+    return this.joiner.hasOpenLine;
+  }
+
   /**
    * The parts of unfinished lines that were not returned yet.
    * @param before only of lines that have not grown since this time, epoch ms
@@ -200,6 +205,10 @@ class LineJoiner {
 
   get isWithin(): boolean {
     return [...this.open.values()].some(({ bytes }) => bytes > 0);
+  }
+
+  get hasOpenLine(): boolean {
+    return this.open.size > 0;
   }
 
   /** Appends the lines that the piece completes to `lines`. */

@@ -38,6 +38,11 @@ export function logLimits(driver: LogDriver | undefined): LogLimits {
   return isServerDriver(name) ? cacheLimits({ name, options }) : fileLimits({ name, options });
 }
 
+/** True if the user has asked for less than the default. Then the lines that rotation drops are not wanted. */
+export function isSmallLog({ maxBytes, maxFiles }: LogLimits): boolean {
+  return maxBytes * maxFiles < DEFAULT_MAX_BYTES * DEFAULT_MAX_FILES;
+}
+
 /** The log is also the buffer for lines that the server has not taken. So it holds at least the buffer that the user asks for. */
 function cacheLimits(driver: LogDriver): LogLimits {
   const mistake = storedLogDriverMistake(driver);

@@ -12,7 +12,7 @@ import { closeAll, LOG_FILE, type LogFile, streamWithin } from './log_segments.t
 
 const CHUNK_BYTES = 64 * 1024;
 /** Lines that a tail keeps in memory. A longer tail is cut. */
-const TAIL_MAX_LINES = 100_000;
+export const TAIL_MAX_LINES = 100_000;
 
 export interface LogReadOptions {
   readonly follow: boolean;
@@ -94,12 +94,12 @@ function begun({ parser }: LogCursor, { patience }: LogReadOptions): readonly Lo
   return parser.begun(patience && patience.clock.now() - patience.pauseMs);
 }
 
-function isWanted(line: LogLine, { stdout, stderr, since, until }: LogReadOptions): boolean {
-  return (
-    (line.stream === 'stdout' ? stdout : stderr) &&
-    microseconds(line) >= Math.round(since * 1000) &&
-    !isAfter(line, until)
-  );
+function isWanted(line: LogLine, options: LogReadOptions): boolean {
+  return options[line.stream] && isInRange(line, options);
+}
+
+export function isInRange(line: LogLine, { since, until }: Pick<LogReadOptions, 'since' | 'until'>): boolean {
+  return microseconds(line) >= Math.round(since * 1000) && !isAfter(line, until);
 }
 
 function isAfter(line: LogLine, until: number): boolean {

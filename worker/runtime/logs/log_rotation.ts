@@ -13,7 +13,8 @@ import { Turns } from '../../../shared/async/turns.ts';
 import { RenameWatch } from '../../kernel/files/inotify.ts';
 import type { ContainerState } from '../state/state_file.ts';
 import { RUN_MARK } from './cri_log.ts';
-import { LOG_FILE, type LogFile, LogSegments } from './log_segments.ts';
+import { isSmallLog } from './log_options.ts';
+import { type LeavingFile, LOG_FILE, type LogFile, LogSegments } from './log_segments.ts';
 
 /** Compressing keeps a processor busy. All logs together use one at most. */
 const COMPRESSED_AT_ONCE = 1;
@@ -29,10 +30,19 @@ export interface LogFiles {
   open(after?: number): Promise<LogFile[]>;
 }
 
+/** Keeps the files that a container's log gives up. */
+export interface LogKeeper {
+  /** Must be quick, and must not fail. The files are deleted when it resolves. */
+  take(id: string, files: readonly LeavingFile[], options: { readonly isLast: boolean }): Promise<void>;
+  /** Deletes what it keeps of this container. */
+  erase(id: string): Promise<void>;
+}
+
 type Logged = Pick<ContainerState, 'id' | 'log'>;
 
 export class LogRotation {
   private readonly log: Logger;
+  private readonly keeper: LogKeeper | undefined;
   private readonly bundle: (id: string) => string;
   /** Changes to the files of one container take turns. */
   private readonly turns = new Turns();
@@ -46,7 +56,11 @@ export class LogRotation {
   private renames: RenameWatch | undefined;
 
   /** @param bundle the directory of a container's log, whose name is the container's id */
-  constructor(dependencies: { readonly log: Logger }, bundle: (id: string) => string) {
+  constructor(
+    dependencies: { readonly log: Logger; readonly logKeeper?: LogKeeper },
+    bundle: (id: string) => string,
+  ) {
+    this.keeper = dependencies.logKeeper;
     this.log = dependencies.log;
     this.bundle = bundle;
   }
@@ -86,6 +100,21 @@ export class LogRotation {
   forget(id: string): void {
     this.unwatch(id);
     this.segments.delete(id);
+  }
+
+  /** Gives all files to the keeper. Must be called before the log of an ended container is deleted. */
+  async handOver({ id, log }: Logged): Promise<void> {
+    try {
+      await this.turns.run(id, async () => {
+        await this.keeper?.take(id, await this.segmentsOf(id).readable(log), { isLast: true });
+      });
+    } catch (error) {
+      this.log.warn({ container: id, error: errorMessage(error) }, 'cannot keep the log of a task');
+    }
+  }
+
+  async erase(id: string): Promise<void> {
+    await this.keeper?.erase(id);
   }
 
   /** Keeps the current file if it is new. After a failure, the next call tries again. */
@@ -132,7 +161,8 @@ export class LogRotation {
 
   private async note({ id, log }: Logged): Promise<void> {
     try {
-      await this.segmentsOf(id).note(log);
+      const keeper = isSmallLog(log) ? undefined : this.keeper;
+      await this.segmentsOf(id).note(log, keeper && ((files) => keeper.take(id, files, { isLast: false })));
       if (log.isCompressed && !this.toCompress.has(id)) {
         this.toCompress.add(id);
         this.background(this.compressing.run(() => this.compress(id)));

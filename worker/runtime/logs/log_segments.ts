@@ -30,6 +30,11 @@ export interface LogFile {
   readonly beginsWithin?: LogLine['stream'] | undefined;
 }
 
+/** A file that is about to be deleted. */
+export interface LeavingFile extends Pick<LogFile, 'sequence' | 'from' | 'isCompressed'> {
+  readonly path: string;
+}
+
 interface Segment extends Pick<LogFile, 'sequence' | 'beginsWithin'> {
   readonly name: string;
 }
@@ -43,8 +48,14 @@ export class LogSegments {
     this.directory = directory;
   }
 
-  /** Links the file that conmon writes to, if it is new, and removes files that are too old. */
-  async note(limits: LogLimits): Promise<void> {
+  /**
+   * Links the file that conmon writes to, if it is new, and removes files that are too old.
+   * @param beforeRemoval may link those files elsewhere
+   */
+  async note(
+    limits: LogLimits,
+    beforeRemoval?: (files: readonly LeavingFile[]) => Promise<void>,
+  ): Promise<void> {
     const segments = await this.load();
     const now = await this.status(LOG_FILE);
     if (now === undefined || now.ino === this.newestInode) {
@@ -57,9 +68,29 @@ export class LogSegments {
     // conmon may have replaced the file since the check, so the link says which one it is.
     this.newestInode = (await this.status(name))?.ino ?? 0;
     segments.push({ name, sequence, beginsWithin: before && (await this.unfinishedAtEnd(before)) });
-    for (const old of segments.splice(0, segments.length - filesKept(limits))) {
-      await rm(join(this.directory, old.name), { force: true });
+    const old = segments.splice(0, segments.length - filesKept(limits)).map((one) => this.leaving(one, 0));
+    if (old.length > 0) {
+      await beforeRemoval?.(old);
     }
+    for (const { path } of old) {
+      await rm(path, { force: true });
+    }
+  }
+
+  /** The files that a reader would get lines from. */
+  async readable(limits: LogLimits): Promise<readonly LeavingFile[]> {
+    const files = await this.open(limits, Number.NEGATIVE_INFINITY);
+    await closeAll(files);
+    return files
+      .filter(({ from, to }) => from < to)
+      .map(({ sequence, from }) => {
+        const segment = this.known?.find((one) => one.sequence === sequence);
+        return this.leaving(segment ?? { name: LOG_FILE, sequence }, from);
+      });
+  }
+
+  private leaving({ name, sequence }: Segment, from: number): LeavingFile {
+    return { path: join(this.directory, name), sequence, from, isCompressed: name.endsWith(COMPRESSED) };
   }
 
   /** Opens the files within the limits, oldest first. @param after only files with a higher sequence */

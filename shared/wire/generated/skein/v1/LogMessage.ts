@@ -12,6 +12,7 @@ export interface LogMessage {
   'stream'?: (_skein_v1_LogStream);
   'data'?: (Buffer | Uint8Array | string);
   'details'?: (string);
+  'isWarning'?: (boolean);
 }
 
 export interface LogMessage__Output {
@@ -23,4 +24,5 @@ export interface LogMessage__Output {
   'stream': (_skein_v1_LogStream__Output);
   'data': (Buffer);
   'details': (string);
+  'isWarning': (boolean);
 }

@@ -3,6 +3,7 @@
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from '../../skein/v1/ManagerPeer.ts';
 import type { NodeRole as _skein_v1_NodeRole, NodeRole__Output as _skein_v1_NodeRole__Output } from '../../skein/v1/NodeRole.ts';
 import type { NodeAvailability as _skein_v1_NodeAvailability, NodeAvailability__Output as _skein_v1_NodeAvailability__Output } from '../../skein/v1/NodeAvailability.ts';
+import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from '../../skein/v1/LogRetention.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SessionInfo {
@@ -12,6 +13,8 @@ export interface SessionInfo {
   'overlayIndex'?: (number);
   'dataPathPort'?: (number | string | Long);
   'rootCertPem'?: (string);
+  'logRetention'?: (_skein_v1_LogRetention | null);
+  '_logRetention'?: "logRetention";
 }
 
 export interface SessionInfo__Output {
@@ -21,4 +24,6 @@ export interface SessionInfo__Output {
   'overlayIndex': (number);
   'dataPathPort': (number);
   'rootCertPem': (string);
+  'logRetention'?: (_skein_v1_LogRetention__Output | null);
+  '_logRetention'?: "logRetention";
 }
