@@ -125,27 +125,39 @@ function pageOf([page = '', name = '', taskId = '']: readonly string[], { nodes,
     case 'node':
       return node && <NodePage node={node} />;
     case 'service':
-      return service && <ServicePage service={service} taskId={taskId} />;
+      return service ? (
+        <ServicePage service={service} taskId={taskId} />
+      ) : (
+        <Missing logs={href('service-logs', name)} />
+      );
     case 'service-logs':
-      return service && <LogsPage of="service" name={name} services={[service]} taskId={taskId} />;
+      return <LogsPage of="service" name={name} services={service ? [service] : []} taskId={taskId} />;
     case 'stack-history':
       return [...services.values()].some(({ Stack }) => Stack === name) ? (
         <StackHistoryPage name={name} />
       ) : undefined;
     case 'stack-logs': {
       const members = byName(services.values()).filter(({ Stack }) => Stack === name);
-      return members[0] && <LogsPage of="stack" name={name} services={members} taskId={taskId} />;
+      return <LogsPage of="stack" name={name} services={members} taskId={taskId} />;
     }
     default:
       return undefined;
   }
 }
 
-function Missing() {
+/** @param logs the address of the logs that the nodes may have kept */
+function Missing({ logs }: { readonly logs?: string }) {
   return (
     <>
       <Heading title="Not found" />
-      <Empty>The cluster has nothing at this address. It may have been removed.</Empty>
+      <Empty>
+        The cluster has nothing at this address. It may have been removed.{' '}
+        {logs && (
+          <a class="button" href={logs}>
+            Look for its logs
+          </a>
+        )}
+      </Empty>
     </>
   );
 }

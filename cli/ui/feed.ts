@@ -9,6 +9,8 @@ export interface FeedCall {
   readonly api: Client;
   readonly socket: WebSocket;
   readonly query: URLSearchParams;
+  /** When the websocket was opened, epoch ms. */
+  readonly openedAt: number;
   /** Aborted when the websocket closes. */
   readonly signal: AbortSignal;
 }

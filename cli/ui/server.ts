@@ -257,7 +257,7 @@ export class PageServer {
       this.sockets.delete(socket);
       closing.abort();
     });
-    const call = { api: this.dependencies.api, socket, query, signal: closing.signal };
+    const call = { api: this.dependencies.api, socket, query, openedAt: Date.now(), signal: closing.signal };
     await feed(call).catch((error: unknown) => sendTrouble(socket, error));
     socket.close();
   }

@@ -38,8 +38,15 @@ export interface LogLine {
   readonly serviceId: string;
   readonly taskId: string;
   readonly nodeId: string;
+  /** `web.1@h2`. Absent where the cluster cannot search its logs. */
+  readonly source?: string;
   readonly isError: boolean;
   readonly text: string;
+}
+
+/** Among the lines: all earlier ones were sent. */
+export interface LogsCaughtUp {
+  readonly isCaughtUp: true;
 }
 
 /** In any websocket: what went wrong. */

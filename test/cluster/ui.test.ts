@@ -123,6 +123,30 @@ describe('the web page', () => {
     await eventually("the end of the shell's command", 15_000, async () => !(await isBusy()));
   });
 
+  test('searches the logs of a removed service by time and pattern', async () => {
+    const script = 'trap exit TERM; echo order 4711 paid; echo order 4712 lost; sleep 1000 & wait';
+    await skein(`service create -d --no-resolve-image --name till ${WEB_IMAGE} sh -c`, script);
+    await eventually('its lines', 15_000, async () =>
+      (await skein('service logs till')).stdout.includes('lost'),
+    );
+    await skein('service rm till');
+    await page.evaluate("location.hash = '#/service/till'");
+    await click('link', 'Look for its logs');
+    await see(/till\.1@h\d order 4712 lost/);
+    const search = async (label: string, text: string) => {
+      await page.getByLabel(label, { exact: true }).fill(text);
+      await click('button', 'Search the nodes');
+    };
+    await search('Since', '3d');
+    await search('Pattern', 'order \\d+ p');
+    await see(/^1 line$/);
+    await see("service logs --since 3d --grep 'order \\d+ p' till");
+    await search('Until', '1d');
+    await see('No line matches.');
+    await search('Pattern', 'order (');
+    await see(/invalid pattern/);
+  });
+
   test('shows the history of a stack, without its environment', async () => {
     const input = `services: {idle: {image: "${WEB_IMAGE}", scale: 0, network_mode: none, environment: [KEY=${SECRET}]}}`;
     await lab.exec('h2', ['skein', 'stack', 'deploy', '-c', '-', 'shop'], { input });

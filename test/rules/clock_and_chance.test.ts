@@ -16,7 +16,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cli/service/pretty.ts': 'prints ages for a person',
   'cli/stack/rollout/upload.ts': 'names of the objects that hold new data for a while',
   'cli/stack/run.ts': 'names of one-off commands',
-  'cli/ui/server.ts': 'pings browsers',
+  'cli/ui/server.ts': 'pings browsers, and reads their relative times',
   'cli/ui/sessions.ts': 'tokens and keys of sessions',
   'ui/live/clock.ts': "the web page's own clock",
   'daemon/api/system/system.ts': 'compares times of requests with the time of day',

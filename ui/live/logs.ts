@@ -1,6 +1,6 @@
 // Follows the logs of some services, and hands them to the page a few times a second.
 import { useEffect, useState } from 'preact/hooks';
-import type { LogLine } from '../../shared/api/ui_messages.ts';
+import type { LogLine, LogsCaughtUp } from '../../shared/api/ui_messages.ts';
 import { MAX_LOG_LINES, merged, type NumberedLine } from '../model/log_lines.ts';
 import { after } from './clock.ts';
 import { follow } from './server.ts';
@@ -8,12 +8,14 @@ import { follow } from './server.ts';
 const GATHER_MS = 150;
 const MAX_TAIL_LINES = 500;
 
-export function useLogs(serviceIds: readonly string[], tasks: number) {
+/** @param query names the service or stack, the range and the pattern */
+export function useLogs(query: string, tasks: number) {
+  const [isCaughtUp, setCaughtUp] = useState(false);
   const [lines, setLines] = useState<readonly NumberedLine[]>([]);
   const [trouble, setTrouble] = useState('');
   // The daemon sends the tail of each task.
   const [tail] = useState(Math.min(MAX_TAIL_LINES, Math.ceil(MAX_LOG_LINES / tasks)));
-  const path = `logs?tail=${tail}${serviceIds.map((id) => `&service=${id}`).join('')}`;
+  const path = `logs?tail=${tail}&${query}`;
   useEffect(() => {
     let serial = 0;
     let kept: readonly NumberedLine[] = [];
@@ -25,10 +27,17 @@ export function useLogs(serviceIds: readonly string[], tasks: number) {
       gathered = [];
       setLines(kept);
     };
-    const stop = follow<LogLine>(path, {
+    flush();
+    setCaughtUp(false);
+    const stop = follow<LogLine | LogsCaughtUp>(path, {
       onMessage(line, isFirst) {
         if (isFirst) {
           kept = [];
+        }
+        if ('isCaughtUp' in line) {
+          flush();
+          setCaughtUp(true);
+          return;
         }
         serial += 1;
         const waiting = gathered.push({ ...line, serial });
@@ -46,5 +55,5 @@ export function useLogs(serviceIds: readonly string[], tasks: number) {
       cancel?.();
     };
   }, [path]);
-  return { lines, trouble };
+  return { lines, trouble, tail, isCaughtUp };
 }

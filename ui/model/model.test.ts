@@ -6,6 +6,7 @@ import { markGroups, pointNear, stretches, topOf } from './curves.ts';
 import { serviceHealth, unreplaced } from './health.ts';
 import { MAX_LOG_LINES, merged } from './log_lines.ts';
 import { reference } from './words.ts';
+import { rangeFlags } from './log_range.ts';
 
 const LINE: OverviewLine = {
   Time: 0,
@@ -141,4 +142,11 @@ test.each([
   [900 * 2 ** 20, 1024, 2 ** 30],
 ] as const)('a curve with the peak %d has a round top', (peak, unit, top) => {
   expect(topOf([{ time: 0, value: 0, peak }], 50, unit)).toBe(top);
+});
+
+test('a range of logs becomes flags that a shell reads as they were typed', () => {
+  const until = new Date('2027-01-31T14:00').toISOString();
+  expect(rangeFlags({ since: ' 3d', until: '2027-01-31 14:00', grep: "can't $x" })).toBe(
+    `--since 3d --until ${until} --grep 'can'\\''t $x'`,
+  );
 });

@@ -12,6 +12,9 @@ import { CommandLine } from '../parts/command_line.tsx';
 import { Search, Switch } from '../parts/filter.tsx';
 import { Empty, Heading } from '../parts/layout.tsx';
 import { Shell } from '../parts/shell.tsx';
+import { RangeForm } from '../parts/log_range.tsx';
+import { logQuery, rangeFlags, WHOLE_RANGE } from '../model/log_range.ts';
+import { useNow } from '../live/clock.ts';
 
 /** The search reads all lines that are kept. */
 const DRAWN_AT_ONCE = 500;
@@ -29,8 +32,9 @@ interface LogsProps {
 export function LogsPage({ of, name, services, taskId }: LogsProps) {
   const { cluster, isReadOnly } = useWorld();
   const ids = services.map(({ ID }) => ID);
-  const { lines, trouble } = useLogs(
-    ids,
+  const [range, setRange] = useState(WHOLE_RANGE);
+  const { lines, trouble, tail, isCaughtUp } = useLogs(
+    logQuery({ of, name, serviceIds: ids }, range),
     sum(ids, (id) => cluster.tasksByService.get(id)?.length),
   );
   const [search, setSearch] = useState('');
@@ -66,6 +70,12 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
           />
         )}
       </Heading>
+      <RangeForm
+        onSubmit={(next) => {
+          setRange(next);
+          setHeld(undefined);
+        }}
+      />
       {trouble && (
         <p role="alert" class="notice busy">
           {trouble}
@@ -76,10 +86,16 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
           <Lines
             lines={found}
             search={search}
+            empty={emptyText(isCaughtUp, search !== '' || rangeFlags(range) !== '')}
             follows={held === undefined}
             onLeaveEnd={() => setHeld(held ?? lines)}
           />
-          {of === 'service' && <CommandLine words={`service logs --follow ${name}`} />}
+          {lines.length >= tail && (
+            <p class="muted small">
+              The page loads the last {tail} lines of each task. The command shows all.
+            </p>
+          )}
+          <CommandLine words={`${of} logs ${rangeFlags(range) || '--follow'} ${name}`} />
         </div>
         {shellTask && <Shell key={shellTask.ID} task={shellTask} choices={running} onChoose={setShellTask} />}
       </div>
@@ -87,19 +103,35 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
   );
 }
 
-function sourceOf({ tasks, nodes, looks }: Cluster, { taskId, serviceId, nodeId }: NumberedLine): string {
-  return `${taskName(looks, tasks.get(taskId) ?? { ServiceID: serviceId, Slot: 0 })}@${nodes.get(nodeId)?.Name ?? '?'}`;
+function emptyText(isCaughtUp: boolean, isFiltered: boolean): string {
+  if (!isCaughtUp) {
+    return 'Waiting for the nodes.';
+  }
+  return isFiltered ? 'No line matches.' : 'No line was written yet.';
+}
+
+function sourceOf(
+  { tasks, nodes, looks }: Cluster,
+  { source, taskId, serviceId, nodeId }: NumberedLine,
+): string {
+  return (
+    source ??
+    `${taskName(looks, tasks.get(taskId) ?? { ServiceID: serviceId, Slot: 0 })}@${nodes.get(nodeId)?.Name ?? '?'}`
+  );
 }
 
 interface LinesProps {
   readonly lines: readonly NumberedLine[];
   readonly search: string;
+  /** Stands there if there is no line. */
+  readonly empty: string;
   readonly follows: boolean;
   readonly onLeaveEnd: () => void;
 }
 
-function Lines({ lines, search, follows, onLeaveEnd }: LinesProps) {
+function Lines({ lines, search, empty, follows, onLeaveEnd }: LinesProps) {
   const { cluster } = useWorld();
+  const today = new Date(useNow(60_000)).toDateString();
   const pane = useRef<HTMLDivElement>(null);
   const endTop = useRef(0);
   const [drawn, setDrawn] = useState(DRAWN_AT_ONCE);
@@ -123,7 +155,7 @@ function Lines({ lines, search, follows, onLeaveEnd }: LinesProps) {
       tabIndex={0}
       onScroll={(event) => onScroll(event.currentTarget)}
     >
-      {lines.length === 0 && <Empty>{search === '' ? 'No line was written yet.' : 'No line matches.'}</Empty>}
+      {lines.length === 0 && <Empty>{empty}</Empty>}
       {lines.length > drawn && (
         <button type="button" class="more" onClick={() => setDrawn(drawn + DRAWN_AT_ONCE)}>
           Show earlier lines
@@ -136,10 +168,18 @@ function Lines({ lines, search, follows, onLeaveEnd }: LinesProps) {
           source={sourceOf(cluster, line)}
           hue={cluster.looks.get(line.serviceId)?.hue ?? 0}
           search={search}
+          today={today}
         />
       ))}
     </div>
   );
+}
+
+/** A line of another day has its date too. */
+function lineTime(time: string, today: string): string {
+  const date = new Date(time);
+  const isToday = date.toDateString() === today;
+  return isToday ? timeOfDay(time) : `${date.toDateString().slice(4, 10)} ${timeOfDay(time)}`;
 }
 
 function Line({
@@ -147,11 +187,13 @@ function Line({
   source,
   hue,
   search,
+  today,
 }: {
   readonly line: NumberedLine;
   readonly source: string;
   readonly hue: number;
   readonly search: string;
+  readonly today: string;
 }) {
   return useMemo(() => {
     const { text, time, isError } = line;
@@ -159,7 +201,7 @@ function Line({
     const end = at + search.length;
     return (
       <p class={isError ? 'stderr' : ''}>
-        <time title={time}>{timeOfDay(time)}</time> <b style={{ '--hue': hue }}>{source}</b>{' '}
+        <time title={time}>{lineTime(time, today)}</time> <b style={{ '--hue': hue }}>{source}</b>{' '}
         <span>
           {at === -1 ? (
             text
@@ -173,5 +215,5 @@ function Line({
         </span>
       </p>
     );
-  }, [line, source, hue, search]);
+  }, [line, source, hue, search, today]);
 }
