@@ -7,12 +7,18 @@ import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
 import { allTasks } from '../api/swarm/task_list.ts';
 import { askNode } from '../api/remote/ask_node.ts';
-import { checkCluster, checkImages, type ClusterState, imagesFor, nameOf } from './cluster_checks.ts';
+import {
+  checkCluster,
+  checkImages,
+  type ClusterState,
+  imagesFor,
+  nameOf,
+} from '../../shared/doctor/cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
-import { type NodeFacts, readNodeFacts } from './facts.ts';
-import { type Finding, READ_LOG, type Report, SEVERITIES } from './finding.ts';
-import { checkClocks, checkPorts, type Examined } from './link_checks.ts';
-import { checkNode } from './node_checks.ts';
+import { type NodeFacts, readNodeFacts } from '../../shared/doctor/facts.ts';
+import { type Finding, READ_LOG, type Report, SEVERITIES } from '../../shared/doctor/finding.ts';
+import { checkClocks, checkPorts, type Examined } from '../../shared/doctor/link_checks.ts';
+import { checkNode } from '../../shared/doctor/node_checks.ts';
 import { allNodes, allServices } from '../api/swarm/paged_lists.ts';
 
 /** Nodes that are examined at the same time. */

@@ -11,7 +11,7 @@ import { readUnixText } from '../../shared/formats/typed_text.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
-import type { HostPart } from '../host/host_parts.ts';
+import type { HostPart } from '../../shared/doctor/host_parts.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
 import {
   type CertificateLife,
@@ -19,7 +19,7 @@ import {
   type NodeFacts,
   type SilentPeer,
   type DockerSettings,
-} from './facts.ts';
+} from '../../shared/doctor/facts.ts';
 
 /** The kernel repeats a lost first packet after one second. */
 const CONNECT_MS = 2_000;

@@ -10,7 +10,7 @@ import type { HostFacts } from '../../worker/runtime/host/host_facts.ts';
 import type { HostFacts as ApiHostFacts } from '../api/backend.ts';
 import type { NodeNetwork } from '../workload/node_network.ts';
 import type { Host } from './host.ts';
-import { HOST_PARTS, type HostPart } from './host_parts.ts';
+import { HOST_PARTS, type HostPart } from '../../shared/doctor/host_parts.ts';
 
 const NEEDED_CONTROLLERS = ['cpu', 'memory', 'pids'];
 

@@ -1,6 +1,6 @@
 // Each way that skein advises is typed, and must do what it says: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
+import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
 import { planRestore } from '../../manager/backup/restore_plan.ts';
 import { backupStatus } from '../../manager/backup/status/backups.ts';
 import { beginMove } from '../../manager/data_moves/plan/move_steps.ts';

@@ -1,7 +1,7 @@
 // The advice follows what the backups hold, and each way is typed: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
-import { checkData, waitCommands } from '../../daemon/doctor/data_checks.ts';
+import { checkBackups } from '../../shared/doctor/backup_checks.ts';
+import { checkData, waitCommands } from '../../shared/doctor/data_checks.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { noteRestore } from '../../manager/backup/records.ts';
 import { planRestore } from '../../manager/backup/restore_plan.ts';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
-import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
+import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups } from '../../manager/backup/records.ts';
 import { excludeWarnings, wishOf } from '../../manager/backup/status/backup_labels.ts';

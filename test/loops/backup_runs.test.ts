@@ -14,7 +14,7 @@ import { readDump } from '../../daemon/backup/read_dump.ts';
 import { contentsOf } from '../../daemon/backup/repository.ts';
 import { restoreHomes } from '../../daemon/backup/restore_homes.ts';
 import type { Run } from '../../daemon/backup/run.ts';
-import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
+import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { changeBackups } from '../../manager/backup/records.ts';
 import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/service.ts';
 import { backupStatus } from '../../manager/backup/status/backups.ts';

@@ -1,7 +1,7 @@
 // What the leader plans for backups and restores, and what people see of them: the real loops, with simulated agents.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
-import { checkBackups } from '../../daemon/doctor/backup_checks.ts';
+import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { dataJobs } from '../../manager/backup/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
 import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';

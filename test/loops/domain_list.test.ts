@@ -1,6 +1,6 @@
 // What people are told about domains: the manager's list, the doctor's findings, the page's stream and the metrics.
 import { expect, test } from 'vitest';
-import { checkDomains } from '../../daemon/doctor/domain_checks.ts';
+import { checkDomains } from '../../shared/doctor/domain_checks.ts';
 import { certificateMetrics } from '../../manager/metrics/certificate_metrics.ts';
 import { certificateFaults } from '../../manager/overview/domain_faults.ts';
 import { listDomains } from '../../manager/overview/domains.ts';

@@ -1,6 +1,6 @@
 // What people see of data homes, and how they give one up: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { checkCluster } from '../../daemon/doctor/cluster_checks.ts';
+import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
 import { clusterMetrics } from '../../manager/metrics/cluster_metrics.ts';
 import { summarizeTask } from '../../manager/overview/summaries.ts';
 import { Unsent } from '../../manager/overview/unsent.ts';

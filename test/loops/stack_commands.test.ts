@@ -1,6 +1,6 @@
 // Stopped services and one-off commands: the real control API and loops, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { checkServices } from '../../daemon/doctor/service_checks.ts';
+import { checkServices } from '../../shared/doctor/service_checks.ts';
 import { countTasks } from '../../manager/control/calls/services.ts';
 import { hostnamesOf } from '../../manager/dispatcher/views/task_hostname.ts';
 import { copiesOf } from '../../manager/homes/records.ts';

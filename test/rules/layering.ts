@@ -69,6 +69,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/metrics': [...GROUND],
   'shared/schedule': [...GROUND, 'shared/formats', 'shared/model'],
   'shared/api': ['shared/formats'],
+  'shared/doctor': ['shared'],
   'shared/logging': ['shared'],
   'shared/system_calls': GROUND,
   'shared/file_tree': [...GROUND, 'shared/formats', 'shared/system_calls'],

@@ -1,5 +1,5 @@
 // Judges the backups: data without one, a failed one, an old one, and what they leave out. Pure.
-import { namesText } from '../../shared/formats/amount_text.ts';
+import { namesText } from '../formats/amount_text.ts';
 import {
   type BackupState,
   type BackupStatus,
@@ -10,9 +10,9 @@ import {
   GAP_REASONS,
   gapsOf,
   SURPRISING_GAPS,
-} from '../../shared/api/backups.ts';
-import { EXCLUDE_LABEL } from '../../shared/model/volumes/backup.ts';
-import { dataText } from '../../shared/model/volumes/volume.ts';
+} from '../api/backups.ts';
+import { EXCLUDE_LABEL } from '../model/volumes/backup.ts';
+import { dataText } from '../model/volumes/volume.ts';
 import { type Finding, spanText } from './finding.ts';
 
 const WAYS_BACK = {

@@ -1,14 +1,14 @@
 // Words the faults of services as the doctor's findings. `shared/api/faults.ts` decides what a fault is. Pure.
-import { isStoppedByUser, SKIPPED_JOBS_LABEL } from '../../shared/api/stack_labels.ts';
-import { counted } from '../../shared/formats/amount_text.ts';
-import { type JudgedTask, type ServiceFault, serviceFaults } from '../../shared/api/faults.ts';
-import type { Node } from '../../shared/model/node.ts';
-import type { Service } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
-import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
-import type { DataCopy } from '../../shared/protocol/data.ts';
-import { shellWord } from '../../shared/text.ts';
+import { isStoppedByUser, SKIPPED_JOBS_LABEL } from '../api/stack_labels.ts';
+import { counted } from '../formats/amount_text.ts';
+import { type JudgedTask, type ServiceFault, serviceFaults } from '../api/faults.ts';
+import type { Node } from '../model/node.ts';
+import type { Service } from '../model/service.ts';
+import type { Task } from '../model/task.ts';
+import { WAITS_FOR_DATA } from '../model/volumes/volume.ts';
+import { wantedReplicas } from '../model/wanted_replicas.ts';
+import type { DataCopy } from '../protocol/data.ts';
+import { shellWord } from '../text.ts';
 import { globalWait, waitCommands } from './data_checks.ts';
 import type { Finding } from './finding.ts';
 

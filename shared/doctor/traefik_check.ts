@@ -1,7 +1,7 @@
 // Finds services whose updates drop requests behind Traefik. By default Traefik sends to the addresses of tasks, and reads
 // them only every 15 s. A label makes it send to the service's virtual IP, which follows at once. Pure.
-import type { Service } from '../../shared/model/service.ts';
-import { shellWord } from '../../shared/text.ts';
+import type { Service } from '../model/service.ts';
+import { shellWord } from '../text.ts';
 import type { Finding } from './finding.ts';
 
 export function checkTraefik({ spec }: Service): readonly Finding[] {

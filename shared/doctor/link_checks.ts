@@ -1,6 +1,6 @@
 // Judges what lies between nodes: closed ports, and clocks that differ. Pure.
 import { isIP } from 'node:net';
-import { namesText } from '../../shared/formats/amount_text.ts';
+import { namesText } from '../formats/amount_text.ts';
 import type { NodeFacts, SilentPeer } from './facts.ts';
 import { type Finding, SET_CLOCK, spanText } from './finding.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { SKIPPED_JOBS_LABEL } from '../../shared/api/stack_labels.ts';
-import { SkeinError } from '../../shared/errors.ts';
-import type { Node } from '../../shared/model/node.ts';
+import { SKIPPED_JOBS_LABEL } from '../api/stack_labels.ts';
+import { SkeinError } from '../errors.ts';
+import type { Node } from '../model/node.ts';
 import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
 import { checkCluster, checkImages, imagesFor } from './cluster_checks.ts';
 import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';

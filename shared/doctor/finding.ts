@@ -1,5 +1,5 @@
 // What the doctor reports, and the words that its checks share.
-import { counted } from '../../shared/formats/amount_text.ts';
+import { counted } from '../formats/amount_text.ts';
 
 /** Worst first. `critical`: broken now. `warning`: will break. `note`: worth knowing, and no alarm. */
 export const SEVERITIES = ['critical', 'warning', 'note'] as const;

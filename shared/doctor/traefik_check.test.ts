@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ServiceSpec } from '../../shared/model/service.ts';
+import type { ServiceSpec } from '../model/service.ts';
 import { service, serviceSpec } from '../../test/support/objects.ts';
 import { checkTraefik } from './traefik_check.ts';
 

@@ -1,6 +1,6 @@
 // Judges the facts of one node: disk, kernel, certificates and networks. Pure.
-import { bytesText } from '../../shared/formats/amount_text.ts';
-import type { HostPart } from '../host/host_parts.ts';
+import { bytesText } from '../formats/amount_text.ts';
+import type { HostPart } from './host_parts.ts';
 import type { CertificateLife, NodeFacts } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, SET_CLOCK, type Severity, spanText } from './finding.ts';
 

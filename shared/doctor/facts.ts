@@ -1,8 +1,8 @@
 // What a node reports about itself to the doctor. A node sends facts and never advice, so that a captured worker cannot put
 // a command before the operator. Readers ignore what they do not know, because releases may differ.
-import { Fields } from '../../shared/json_fields.ts';
-import { beginningOf } from '../../shared/text.ts';
-import { HOST_PARTS, type HostPart } from '../host/host_parts.ts';
+import { Fields } from '../json_fields.ts';
+import { beginningOf } from '../text.ts';
+import { HOST_PARTS, type HostPart } from './host_parts.ts';
 
 /** Longest list, and longest text, in the facts of one node. */
 export const MAX_FACTS = 200;

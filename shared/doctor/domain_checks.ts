@@ -1,5 +1,5 @@
 // Turns the faults that the manager has found in the domains into findings. Pure.
-import { type DomainList, subjectOf } from '../../shared/api/domain_list.ts';
+import { type DomainList, subjectOf } from '../api/domain_list.ts';
 import type { Finding } from './finding.ts';
 
 export function checkDomains({ Faults }: DomainList): readonly Finding[] {

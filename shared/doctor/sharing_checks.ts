@@ -1,6 +1,6 @@
 // Reports data that two copies of a program share, or that the replicas of a service have split. Pure.
-import { namesText } from '../../shared/formats/amount_text.ts';
-import type { DataCopy } from '../../shared/protocol/data.ts';
+import { namesText } from '../formats/amount_text.ts';
+import type { DataCopy } from '../protocol/data.ts';
 import type { Finding } from './finding.ts';
 
 const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;

@@ -1,8 +1,8 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
-import { namesText } from '../../shared/formats/amount_text.ts';
-import type { Service } from '../../shared/model/service.ts';
-import { dataText } from '../../shared/model/volumes/volume.ts';
-import { type DataCopy, isAway } from '../../shared/protocol/data.ts';
+import { namesText } from '../formats/amount_text.ts';
+import type { Service } from '../model/service.ts';
+import { dataText } from '../model/volumes/volume.ts';
+import { type DataCopy, isAway } from '../protocol/data.ts';
 import { type Finding, START_DAEMON } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */

@@ -1,16 +1,16 @@
 // Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
-import { type DomainList, NO_DOMAINS } from '../../shared/api/domain_list.ts';
-import { bytesText, counted } from '../../shared/formats/amount_text.ts';
-import { isNodeFaulty } from '../../shared/api/faults.ts';
-import type { Node } from '../../shared/model/node.ts';
-import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
-import { reservationsOf } from '../../shared/model/placement/resource_math.ts';
-import type { Service } from '../../shared/model/service.ts';
-import { isTerminal, type Task } from '../../shared/model/task.ts';
-import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import type { DataCopy } from '../../shared/protocol/data.ts';
-import { absence } from '../../shared/task_volumes.ts';
-import { shellWord } from '../../shared/text.ts';
+import { type DomainList, NO_DOMAINS } from '../api/domain_list.ts';
+import { bytesText, counted } from '../formats/amount_text.ts';
+import { isNodeFaulty } from '../api/faults.ts';
+import type { Node } from '../model/node.ts';
+import { placementAllows } from '../model/placement/placement_allows.ts';
+import { reservationsOf } from '../model/placement/resource_math.ts';
+import type { Service } from '../model/service.ts';
+import { isTerminal, type Task } from '../model/task.ts';
+import { taskSpecOf } from '../model/task_spec.ts';
+import type { DataCopy } from '../protocol/data.ts';
+import { absence } from '../task_volumes.ts';
+import { shellWord } from '../text.ts';
 import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
@@ -18,7 +18,7 @@ import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
-import type { BackupStatus } from '../../shared/api/backups.ts';
+import type { BackupStatus } from '../api/backups.ts';
 import { checkBackups } from './backup_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
