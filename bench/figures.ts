@@ -1,6 +1,6 @@
 // What watching costs a node: the processor time of skeind for one sample of many containers, and for one scrape.
 // Build, then as root: node dist/bench/figures.js [--containers 200] [--rounds 9]
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -10,6 +10,7 @@ import { until } from './support/engine.ts';
 import { Lab, labOptions, SkeinHost } from './support/lab.ts';
 import { median, table } from './support/numbers.ts';
 import { readOptions } from './support/options.ts';
+import { spentMs } from './support/processes.ts';
 
 const START_LIMIT_MS = 300_000;
 /** What is read, and the usual seconds between two reads. */
@@ -17,13 +18,6 @@ const READS = [
   ['a sample, with its way to the leader and back', '/skein/figures', 10],
   ['/metrics', '/metrics', 15],
 ] as const;
-
-/** Processor time of all threads. */
-async function spentMs(pid: number): Promise<number> {
-  const threads = await readdir(`/proc/${pid}/task`);
-  const texts = await Promise.all(threads.map((id) => readFile(`/proc/${pid}/task/${id}/schedstat`, 'utf8')));
-  return texts.reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
-}
 
 const { values } = readOptions({
   options: { containers: { type: 'string', default: '200' }, rounds: { type: 'string', default: '9' } },

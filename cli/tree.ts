@@ -258,6 +258,18 @@ const CONTAINER: Group = {
   },
 };
 
+const ALERT: Group = {
+  summary: 'Manage who is told when something is wrong',
+  entries: {
+    add: leaf('Add a channel that gets the alerts', () => import('./alert/add.ts')),
+    ls: leaf('List channels, open alerts and mutes', () => import('./alert/ls.ts'), 'list'),
+    mute: leaf('Send no new alerts for a while', () => import('./alert/mute.ts')),
+    rm: leaf('Remove one or more channels', () => import('./alert/rm.ts'), 'remove'),
+    test: leaf('Send a test message', () => import('./alert/try.ts')),
+    unmute: leaf('End a mute before its time', () => import('./alert/unmute.ts')),
+  },
+};
+
 const BACKUP: Group = {
   summary: 'Manage backups of data, images and state',
   entries: {
@@ -329,6 +341,7 @@ const SYSTEM: Group = {
 export const ROOT: Group = {
   summary: 'A Swarm-style cluster orchestrator',
   entries: {
+    alert: ALERT,
     backup: BACKUP,
     builder: BUILDER,
     cluster: CLUSTER,

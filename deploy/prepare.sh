@@ -83,6 +83,7 @@ if [ "${1:-}" = --test ]; then
   ensure_packages restic rclone || say "restic and rclone cannot be installed: the tests of backups will be skipped"
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
   deploy/haproxy-3.sh || say "Debian 13's HAProxy cannot be fetched: the proxy will be tested with one version"
+  deploy/debian-13.sh /var/cache/skein-test/ntfy ntfy || say "Debian 13's ntfy cannot be fetched: the long test of alerts will be skipped"
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
   deploy/mariadb-image.sh || say "the image of MariaDB cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"

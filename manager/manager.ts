@@ -67,6 +67,7 @@ export class Manager implements Startable {
       return;
     }
     running.hosts?.stop();
+    await running.outages.stop();
     // Hand leadership over first, so that the other managers do not have to wait for a time-out.
     await running.raft?.stop();
     await running.leadership?.set(false);

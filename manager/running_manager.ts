@@ -2,12 +2,14 @@
 // when each part starts.
 import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
+import type { NodeFacts } from '../shared/doctor/facts.ts';
 import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
 import { IdentityWatcher } from '../shared/identity/watcher.ts';
 import type { Sealing } from '../shared/identity/sealing.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
+import type { AlertService } from '../shared/protocol/alerts.ts';
 import type { ManagerService, ManagerState } from '../shared/protocol/control.ts';
 import type { FigureService } from '../shared/protocol/figures.ts';
 import type { LogService } from '../shared/protocol/logs.ts';
@@ -23,6 +25,7 @@ import { TlsListener, type TlsListenerDependencies } from '../shared/rpc/tls/lis
 import { UnixListener } from '../shared/rpc/listener_unix.ts';
 import type { MethodTable } from '../shared/rpc/method.ts';
 import { RpcServer } from '../shared/rpc/server.ts';
+import { alertMethods } from '../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../shared/wire/methods/backup.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
 import { channelAnnouncerMethods, channelMethods } from '../shared/wire/methods/channels.ts';
@@ -40,6 +43,11 @@ import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { workAtDaemon } from './backup/own_daemon.ts';
+import { askFacts } from './alerts/ask_facts.ts';
+import { sender } from './alerts/channels/send.ts';
+import { outageFile } from './alerts/outage_file.ts';
+import { OutageWatch } from './alerts/outage_watch.ts';
+import { AlertCalls } from './alerts/service.ts';
 import { BackupMaker } from './backup/service.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
@@ -97,6 +105,7 @@ export class RunningManager {
   readonly local: RpcServer;
   readonly metrics: ManagerMetrics;
   readonly history: History;
+  readonly outages: OutageWatch;
   raft: ConsensusNode | undefined;
   leadership: LeaderLoops | undefined;
   hosts: HostWatch | undefined;
@@ -128,6 +137,7 @@ export class RunningManager {
     );
     this.peers = new PeerConnections({ clock, identity: this.identity });
     const raft = raftProxy(() => this.raft);
+    const send = sender(clock);
     const { store, volumes, ca, control, dispatcher, logs, figures, membership, backups, createLoops } =
       managerParts({
         clock,
@@ -144,6 +154,11 @@ export class RunningManager {
           new NodeSteps({ clock, channels: sources }, id, move, signal),
         backupWork: (attempt, signal): Promise<string> =>
           workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
+        alerting: {
+          send,
+          askFacts: (nodeId, skipsLinks, signal): Promise<NodeFacts> =>
+            askFacts(sources.openOrdinary(nodeId), skipsLinks, signal),
+        },
         heard: () => this.transport?.addresses() ?? new Map(),
       });
     this.store = store;
@@ -194,7 +209,19 @@ export class RunningManager {
     const atLeaderLogs = atLeader(logMethods, logs);
     const atLeaderMembership = atLeader(raftMembershipMethods, membership);
     const atLeaderFigures = atLeader<FigureService>(figureMethods, figures);
+    const alerts = atLeader<AlertService>(alertMethods, new AlertCalls({ store, raft, send }));
+    this.outages = new OutageWatch({
+      clock,
+      log: log.child({ part: 'alerts' }),
+      store,
+      raft,
+      send,
+      probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
+      leader: alerts,
+      memory: outageFile(config.directory),
+    });
     for (const server of [this.cluster, this.local]) {
+      server.serve(alertMethods, alerts);
       server.serve(caMethods, atLeader(caMethods, ca));
       server.serve(controlMethods, atLeaderControl);
       server.serve(raftMembershipMethods, atLeaderMembership);
@@ -320,6 +347,7 @@ export class RunningManager {
       dispatcher: this.dispatcher,
     });
     this.hosts.start();
+    await this.outages.start();
     await this.watcher.start();
     await this.history.start();
   }
@@ -403,6 +431,7 @@ export class RunningManager {
       managers: status?.members.length ?? 0,
       hasQuorum: leader !== undefined,
       joinAttempt: this.joinAttempt,
+      ...(this.outages.hasTold && { hasToldOutage: true }),
     };
   }
 }

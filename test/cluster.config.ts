@@ -3,6 +3,7 @@ import { defineConfig } from 'vitest/config';
 const files = (names: readonly string[]): string[] => names.map((name) => `test/cluster/${name}.test.ts`);
 /** Short in the usual run, and minutes each in `test/run.sh long`. */
 const LONGER = files([
+  'alerts',
   'backup_disaster',
   'backup_leader',
   'backup_volumes',

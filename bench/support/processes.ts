@@ -88,3 +88,10 @@ export async function processorMs(pids: readonly number[], { withChildren = true
   });
   return (await Promise.all(ticks)).reduce((sum, own) => sum + own, 0) * 10;
 }
+
+/** Processor time of all threads. */
+export async function spentMs(pid: number): Promise<number> {
+  const threads = await readdir(`/proc/${pid}/task`);
+  const texts = await Promise.all(threads.map((id) => readFile(`/proc/${pid}/task/${id}/schedstat`, 'utf8')));
+  return texts.reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
+}

@@ -7,6 +7,7 @@ import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { AlertService } from '../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { DataHome } from '../../shared/protocol/data.ts';
@@ -91,6 +92,7 @@ export interface NodeBackend {
   control(): ControlService;
   logs(): LogService;
   backup(): Pick<BackupService, 'create'>;
+  alerts(): AlertService;
   overview(): OverviewService;
   managerState(): Promise<ManagerState>;
   /** A stream of bytes to the API of another node. @throws SkeinError `not-a-manager` */

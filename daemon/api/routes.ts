@@ -19,6 +19,7 @@ import { type ContainerStatsBackend, containerStatsRoutes } from './containers/c
 import { type BuildBackend, buildRoutes } from './images/build.ts';
 import { containerRoutes, type ContainerBackend } from './containers/containers.ts';
 import { type DiskUsageBackend, diskUsageRoutes } from './system/disk_usage.ts';
+import { alertRoutes } from './alerts/alerts.ts';
 import { type DoctorBackend, doctorRoutes } from './system/doctor.ts';
 import { dryRunRoutes } from './swarm/dry_run.ts';
 import { type EventBackend, eventRoutes } from './system/events.ts';
@@ -71,6 +72,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   eventRoutes,
   diskUsageRoutes,
   doctorRoutes,
+  alertRoutes,
   dryRunRoutes,
   absentPartRoutes,
   swarmRoutes,

@@ -5,6 +5,10 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Node } from '../../shared/model/node.ts';
+import type { Release } from '../../shared/model/stack.ts';
+import type { ControlService } from '../../shared/protocol/control.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import { hasOutcome } from '../../shared/doctor/stack_checks.ts';
 import { allTasks } from '../api/swarm/task_list.ts';
 import { askNode } from '../api/remote/ask_node.ts';
 import {
@@ -12,6 +16,7 @@ import {
   checkImages,
   type ClusterState,
   imagesFor,
+  unexamined,
   nameOf,
 } from '../../shared/doctor/cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
@@ -37,8 +42,9 @@ export class Doctor {
     this.options = options;
   }
 
-  facts(images: readonly string[]): Promise<NodeFacts> {
-    return examine(this.dependencies, this.options, images);
+  /** @param skipsLinks tests neither ports nor networks, which cost the most */
+  facts(images: readonly string[], skipsLinks = false): Promise<NodeFacts> {
+    return examine(this.dependencies, this.options, images, skipsLinks);
   }
 
   async report(signal: AbortSignal): Promise<Report> {
@@ -61,13 +67,15 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks, data, backups, domains] = await Promise.all([
+      const [nodes, listed, tasks, data, backups, domains, releases, alerts] = await Promise.all([
         allNodes(control, {}, context, (one) => one),
         allServices(control, { filters: {}, status: false }, context, (one) => one),
         allTasks(control, {}, context),
         control.listData({ node: '' }, context).catch(ignoreEarlierLeader),
         node.backup().getStatus(context),
         node.overview().listDomains(context),
+        recentReleases(control, context).catch(ignoreEarlierLeader),
+        node.alerts().getStatus(context).catch(ignoreEarlierLeader),
       ]);
       return {
         nodes,
@@ -76,6 +84,8 @@ export class Doctor {
         copies: data?.copies,
         backups,
         domains,
+        releases,
+        channels: alerts?.channels,
       };
     });
   }
@@ -155,19 +165,21 @@ export class Doctor {
   }
 }
 
+/** The list of stacks has only the newest release of each. */
+async function recentReleases(control: ControlService, context: CallContext): Promise<readonly Release[]> {
+  const recent: Release[] = [];
+  for (const { name, releases } of await control.listStacks(context)) {
+    const stack = releases.every(hasOutcome)
+      ? { releases }
+      : await control.getStack({ name, isAwaited: false }, context);
+    recent.push(...stack.releases);
+  }
+  return recent;
+}
+
 function ignoreEarlierLeader(error: unknown): undefined {
   if (error instanceof SkeinError && error.code === 'method-not-served') {
     return undefined;
   }
   throw error;
-}
-
-function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {
-  return {
-    severity,
-    check: 'nodes',
-    node: nameOf(node),
-    problem: `The node was not examined: ${reason}`,
-    command: 'skein doctor',
-  };
 }

@@ -28,7 +28,7 @@ export interface ExamineDependencies {
   readonly clock: Clock;
   readonly node: Pick<
     SwarmNode,
-    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup' | 'overview'
+    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup' | 'overview' | 'alerts'
   >;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];
@@ -45,20 +45,22 @@ export async function examine(
   { clock, node, images, missingParts, dockerSettings }: ExamineDependencies,
   { root, apiCertificate }: ExamineOptions,
   wantedImages: readonly string[],
+  skipsLinks: boolean,
 ): Promise<NodeFacts> {
   const beganAt = clock.now();
   const identity = node.standing()?.identity;
   const others = node.status().remoteManagers.filter(({ nodeId }) => nodeId !== identity?.nodeId);
   const [disk, managers, networks, api] = await Promise.all([
     statfs(root),
-    Promise.all(others.map((manager) => ifSilent(clock, manager))),
-    identity &&
-      node.checkNetworks().then(networkFacts, (error: unknown) => ({
-        silent: [],
-        problems: [errorMessage(error)],
-        notes: [],
-        isCutOff: false,
-      })),
+    Promise.all((skipsLinks ? [] : others).map((manager) => ifSilent(clock, manager))),
+    skipsLinks || identity === undefined
+      ? undefined
+      : node.checkNetworks().then(networkFacts, (error: unknown) => ({
+          silent: [],
+          problems: [errorMessage(error)],
+          notes: [],
+          isCutOff: false,
+        })),
     apiLife(apiCertificate),
   ]);
   const own =

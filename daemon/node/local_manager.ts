@@ -3,6 +3,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
+import { alertMethods } from '../../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
@@ -25,6 +26,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     channels: client(channelMethods, connection),
     images: client(imageCatalogMethods, connection),
     backup: client(backupMethods, connection),
+    alerts: client(alertMethods, connection),
     overview: client(overviewMethods, connection),
     membership: client(raftMembershipMethods, connection),
     getState: (context) => manager.getState(context),

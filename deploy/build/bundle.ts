@@ -10,8 +10,8 @@ const ENTRIES = [
   'worker/container_files/file_process.js',
   'worker/image/unpack_worker.js',
 ];
-/** koffi finds its binary beside itself. Few nodes ever load yaml or acme-client. jsonc-parser's modules cannot be bundled. */
-const UNBUNDLED = ['koffi', 'yaml', 'acme-client', 'jsonc-parser'];
+/** koffi finds its binary beside itself. Few nodes ever load yaml, acme-client or nodemailer. jsonc-parser's modules cannot be bundled. */
+const UNBUNDLED = ['koffi', 'yaml', 'acme-client', 'nodemailer', 'jsonc-parser'];
 /** Libraries in CommonJS ask for Node's own modules by `require`. */
 const REQUIRE = `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`;
 

@@ -48,7 +48,7 @@ export class MembershipService implements RaftMembershipService {
     if (
       (!request.readsCompactLog && hasCompactLog(store.view)) ||
       (!request.keepsHomes && excludesEarlierManagers(store.view)) ||
-      (!request.keepsMarks && hasMarks(store.view))
+      (!request.keepsMarks && (hasMarks(store.view) || store.view.count('alerting') > 0))
     ) {
       throw earlierRelease(node);
     }

@@ -17,6 +17,7 @@ export function* routeFaults(view: ReadView, route: Route): Generator<DomainFaul
   if (route.lacksPort) {
     yield {
       Severity: 'critical',
+      Kind: 'port',
       Domains: [name],
       Nodes: [],
       Problem: `The image of ${spec.name} exposes no TCP port, or several. Add the container's port to the domain.`,
@@ -26,6 +27,7 @@ export function* routeFaults(view: ReadView, route: Route): Generator<DomainFaul
   for (const rival of rivalsFor(view, route, id)) {
     yield {
       Severity: 'warning',
+      Kind: 'rival',
       Domains: [name],
       Nodes: [],
       Problem: `${rival.spec.name} names it too, but only ${spec.name} gets its requests.`,
@@ -44,6 +46,7 @@ export function* certificateFaults(
   const end = `The certificate ${hasExpired ? 'expired' : 'expires'} at ${timeText(notAfter)}.`;
   const fault = (isCritical: boolean, Problem: string, Command: string): DomainFault => ({
     Severity: isCritical ? 'critical' : 'warning',
+    Kind: 'certificate',
     Domains: [domainName(route)],
     Nodes: [],
     Problem,

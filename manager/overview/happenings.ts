@@ -1,4 +1,5 @@
 // Says in words what a change of the store means to an operator: deploys, deaths, new leaders. Most changes mean nothing. Pure.
+import type { AlertMessage } from '../../shared/model/alert.ts';
 import type { Node, NodeAvailability } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service, ServiceSpec, UpdateState } from '../../shared/model/service.ts';
@@ -62,6 +63,10 @@ function ofChangedObject(view: ReadView, change: StoreChange): readonly Happenin
     }
     case 'task':
       return change.action === 'update' ? taskEnd(view, change.previous, change.object) : [];
+    case 'alerting':
+      return change.action === 'create' && change.object.kind === 'message'
+        ? alertTurn(view, change.object.message)
+        : [];
     default:
       return [];
   }
@@ -79,6 +84,23 @@ function releaseWords({ number, state, author, cause }: Release): readonly Words
     found: [],
   };
   return words[state];
+}
+
+/** Reminders are no news. */
+function alertTurn(
+  view: ReadView,
+  { event, report: { subject, title } }: AlertMessage,
+): readonly Happening[] {
+  const { kind, name } = subject;
+  const [object] = kind === 'node' || kind === 'service' ? view.byName(kind, name) : [];
+  const words = event === 'end' ? news(`is over its alert: ${title}`) : fault(`has an alert: ${title}`);
+  const about = {
+    ID: object?.id ?? '',
+    Name: name || 'the cluster',
+    ...(kind === 'service' && { Service: name }),
+    ...(kind === 'stack' && { Stack: name }),
+  };
+  return event === 'begin' || event === 'end' ? [{ ...words, ...about, Kind: 'alert' }] : [];
 }
 
 function serviceChanges(before: Service, after: Service): readonly Words[] {

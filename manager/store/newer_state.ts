@@ -25,6 +25,9 @@ export function hasMarks(view: ReadView): boolean {
 
 /** The newest feature that a further manager needs for this state. */
 export function neededFeature(view: ReadView): Feature | undefined {
+  if (view.count('alerting') > 0) {
+    return 'alerts';
+  }
   if (view.count('operation') + view.count('stack') + view.count('release') > 0) {
     return 'operations';
   }

@@ -27,11 +27,8 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
   const dataThatIs = (state: BackupState) =>
     textOf(wanted.filter((one) => one.EarlierAt === undefined && backupState(one, now) === state));
   if (Cluster?.Paused) {
-    yield finding(
-      'warning',
-      'This cluster was restored, and makes no backups. Resume them when its data is right.',
-      'resume',
-    );
+    const problem = 'This cluster was restored, and makes no backups. Resume them when its data is right.';
+    yield { ...finding('warning', problem, 'resume'), aspect: 'paused' };
     return;
   }
   if (dataThatIs('none') !== '') {
@@ -90,11 +87,9 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
 
 function* checkLeftOut(status: BackupStatus): Generator<Finding> {
   for (const { reason, names } of gapsOf(status)) {
-    yield finding(
-      SURPRISING_GAPS.includes(reason) ? 'warning' : 'note',
-      `Backups leave out ${names}, because ${GAP_REASONS[reason]}. To have it saved, ${GAP_CURES[reason]}. If it needs no backup, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`,
-      'status',
-    );
+    const severity = SURPRISING_GAPS.includes(reason) ? 'warning' : 'note';
+    const problem = `Backups leave out ${names}, because ${GAP_REASONS[reason]}. To have it saved, ${GAP_CURES[reason]}. If it needs no backup, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`;
+    yield { ...finding(severity, problem, 'status'), aspect: reason };
   }
 }
 

@@ -11,12 +11,16 @@ import { taskSpecOf } from '../model/task_spec.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import { absence } from '../task_volumes.ts';
 import { shellWord } from '../text.ts';
+import type { ChannelView } from '../protocol/alerts.ts';
+import { checkChannels } from './alert_checks.ts';
 import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
+import type { Release } from '../model/stack.ts';
+import { checkStacks } from './stack_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../api/backups.ts';
 import { checkBackups } from './backup_checks.ts';
@@ -33,6 +37,10 @@ export interface ClusterState {
   readonly copies?: readonly DataCopy[] | undefined;
   readonly backups?: BackupStatus;
   readonly domains?: DomainList;
+  /** Newest first, down to one with an outcome at least. */
+  readonly releases?: readonly Release[] | undefined;
+  /** Absent under a leader of an earlier release. */
+  readonly channels?: readonly ChannelView[] | undefined;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -50,7 +58,20 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkMemory(cluster),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now, cluster.copies),
     ...cluster.services.flatMap(checkTraefik),
+    ...checkStacks(cluster.releases ?? []),
+    ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, now)),
   ];
+}
+
+export function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {
+  return {
+    severity,
+    check: 'nodes',
+    node: nameOf(node),
+    aspect: 'facts',
+    problem: `The node was not examined: ${reason}`,
+    command: 'skein doctor',
+  };
 }
 
 function checkManagers(nodes: readonly Node[]): readonly Finding[] {
@@ -77,6 +98,7 @@ function checkManagers(nodes: readonly Node[]): readonly Finding[] {
       severity: 'warning',
       check: 'managers',
       node: '',
+      isAdvice: true,
       problem: `${managers.length} managers survive no more failures than ${managers.length - 1}. Make their number odd.${lost.length === 0 ? '' : ' If the unreachable one is gone for good, demote it, and add a host in its place.'}`,
       command:
         workers.length > 0 && lost.length === 0
@@ -123,7 +145,7 @@ function checkPresence(node: Node, { copies }: ClusterState, now: number): reado
   };
   const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
   return role === 'worker' && left < ABSENT_NOTICE_MS
-    ? [absent, { ...there, severity: 'warning', check: 'certificates', problem }]
+    ? [absent, { ...there, severity: 'warning', check: 'certificates', aspect: 'node', problem }]
     : [absent];
 }
 
@@ -170,6 +192,7 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
         {
           ...found,
           severity: 'warning',
+          isAdvice: true,
           problem: excess(`if ${nameOf(largest)} fails the other nodes`, left),
         },
       ]
@@ -199,6 +222,7 @@ export function checkImages(node: Node, missing: readonly string[]): readonly Fi
           // Many clusters keep their managers drained for good.
           severity: node.role === 'manager' ? 'note' : 'warning',
           check: 'images',
+          isAdvice: true,
           node: nameOf(node),
           problem: `This drained node lacks ${counted(missing.length, 'image')} of services that may run there when it is active again.`,
           command: missing.map((image) => `skein pull ${shellWord(image)}`).join('; '),

@@ -77,6 +77,7 @@ export function globalWait({ spec }: Service, copies: readonly DataCopy[]): read
     .map(({ name, hostname, absence, ways = [] }) => ({
       ...SHOWN,
       severity: 'critical',
+      subject: { kind: 'service', name: spec.name },
       problem: `${spec.name} waits for ${hostname} (${absence}), the home of ${dataText(name)}: ${ways.map(({ text }) => text).join(', or ')}.`,
       ...waitCommands(spec.name, copies),
     }));
@@ -116,6 +117,8 @@ function runApart({ name, hostname, users, apart }: DataCopy): Finding {
   return {
     ...SHOWN,
     severity: 'warning',
+    subject: { kind: 'data', name },
+    aspect: 'apart',
     problem: `The ${dataText(name)} has other files for ${namesText(apart)} than for ${namesText(users)} on ${hostname}. Give each service a constraint that names the node whose files it should use.`,
   };
 }

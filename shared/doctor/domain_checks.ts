@@ -4,7 +4,13 @@ import type { Finding } from './finding.ts';
 
 export function checkDomains({ Faults }: DomainList): readonly Finding[] {
   return Faults.flatMap((fault) => {
-    const common = { severity: fault.Severity, check: 'domains', command: fault.Command } as const;
+    const [name] = fault.Domains;
+    const common = {
+      severity: fault.Severity,
+      check: 'domains',
+      command: fault.Command,
+      ...(name !== undefined && { subject: { kind: 'domain', name }, aspect: fault.Kind ?? '' }),
+    } as const;
     return fault.Nodes.length === 0
       ? { ...common, node: '', problem: `${subjectOf(fault)}: ${fault.Problem}` }
       : fault.Nodes.map(({ Name }) => ({ ...common, node: Name, problem: fault.Problem }));

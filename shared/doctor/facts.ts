@@ -58,7 +58,7 @@ export interface NodeFacts {
 
 /** @throws SkeinError `bad-field` */
 export function readNodeFacts(json: unknown): NodeFacts {
-  const fields = new Fields(json, 'NodeFacts');
+  const fields = json instanceof Fields ? json : new Fields(json, 'NodeFacts');
   const disk = fields.section('disk');
   const parts = fields.strings('missingParts');
   const certificates = fields.objects('certificates');

@@ -1,11 +1,13 @@
 // What the doctor reports, and the words that its checks share.
 import { counted } from '../formats/amount_text.ts';
+import { type Subject, WHOLE_CLUSTER } from '../model/alert.ts';
 
 /** Worst first. `critical`: broken now. `warning`: will break. `note`: worth knowing, and no alarm. */
 export const SEVERITIES = ['critical', 'warning', 'note'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 export type Check =
+  | 'alerts'
   | 'backups'
   | 'certificates'
   | 'clocks'
@@ -19,7 +21,8 @@ export type Check =
   | 'nodes'
   | 'ports'
   | 'services'
-  | 'settings';
+  | 'settings'
+  | 'stacks';
 
 export interface Finding {
   readonly severity: Severity;
@@ -31,6 +34,24 @@ export interface Finding {
   readonly command: string;
   /** For any manager, if that command cannot help. Each keeps less data than the one before. */
   readonly otherwise?: readonly string[];
+  /** Absent: its node, or else the cluster. */
+  readonly subject?: Subject;
+  /** Tells apart the findings of one check about one subject. It stays the same while the problem's text changes. */
+  readonly aspect?: string;
+  /** Host names of the nodes whose facts show it. */
+  readonly witnesses?: readonly string[];
+  /** Nothing is broken, and a drain or a join may cause it. It never becomes an alert. */
+  readonly isAdvice?: true;
+}
+
+export function subjectOf({ subject, node }: Finding): Subject {
+  return subject ?? (node === '' ? WHOLE_CLUSTER : { kind: 'node', name: node });
+}
+
+/** Equal for two findings of the same fault, whenever they were made. */
+export function identityOf(finding: Finding): string {
+  const { kind, name } = subjectOf(finding);
+  return [finding.check, finding.aspect ?? '', kind, name].join('/');
 }
 
 export interface Report {

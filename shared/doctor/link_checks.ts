@@ -6,6 +6,8 @@ import { type Finding, SET_CLOCK, spanText } from './finding.ts';
 
 /** Merged logs are out of order from the first. New certificates are refused at an hour. */
 const SKEW_MS = { warning: 2_000, critical: 30 * 60_000 };
+/** An alert stores their names. */
+const MAX_WITNESSES = 4;
 
 export interface Examined {
   readonly name: string;
@@ -89,6 +91,8 @@ function closedPort({ target, peer: { protocol, port, address }, callers }: Sile
     severity: 'critical',
     check: 'ports',
     node: target,
+    aspect: protocol,
+    witnesses: [target, ...callers].slice(0, MAX_WITNESSES),
     problem: `${what} does not answer ${namesText([...callers].sort())}. If the node runs, open it for the other nodes in the firewalls at both ends and between.`,
     command: `${isIP(address) === 6 ? 'ip6tables' : 'iptables'} -I INPUT -s NODES_SUBNET -p ${match} -j ACCEPT`,
   };

@@ -62,7 +62,7 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
     ...checkSettings(facts),
     ...facts.missingParts.map((part): Local => {
       const [severity, problem, command] = PARTS[part];
-      return { severity, check: 'kernel', problem, command };
+      return { severity, check: 'kernel', aspect: part, problem, command };
     }),
     ...facts.certificates.flatMap((life) => checkCertificate(life, facts.endedAt)),
     ...facts.networkProblems.slice(0, MAX_NETWORK_FINDINGS).map(
@@ -125,6 +125,7 @@ function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: n
     {
       severity: left > 0 ? 'warning' : 'critical',
       check: 'certificates',
+      aspect: kind,
       problem: `${subject} ${expiryText(left)}. ${advice}`,
       command,
     },

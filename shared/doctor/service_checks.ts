@@ -65,6 +65,9 @@ function findingOf(
     severity: 'warning',
     check: 'services',
     node: '',
+    subject: { kind: 'service', name },
+    // A crash loop shows in turn as each fault of replicas, so these share one identity.
+    aspect: count === 0 ? 'update' : 'replicas',
     problem,
     command: `skein service ${verb} ${shellWord(name)}`,
   });

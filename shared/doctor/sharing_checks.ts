@@ -6,13 +6,17 @@ import type { Finding } from './finding.ts';
 const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;
 
 export function checkSharing(copies: readonly DataCopy[]): readonly Finding[] {
-  const judged = new Set(copies.flatMap(({ sharing = [] }) => sharing));
+  const judged = new Map(
+    copies.flatMap(({ name, sharing = [] }) => sharing.map((text) => [text, name] as const)),
+  );
   return [
     ...Array.from(
       judged,
-      (text): Finding => ({
+      ([text, name]): Finding => ({
         ...SHOWN,
         severity: 'warning',
+        subject: { kind: 'data', name },
+        aspect: 'writers',
         problem: `Check who may write this data: ${text}.`,
       }),
     ),

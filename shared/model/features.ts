@@ -65,6 +65,8 @@ const FEATURES = [
   'operations',
   // The cluster's limits for kept logs. A node that lists it keeps the logs of removed tasks, and searches them.
   'kept-logs',
+  // Channels of alerts, and what was sent to them. Only managers need it.
+  'alerts',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

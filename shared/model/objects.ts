@@ -1,5 +1,6 @@
 // The kinds of object that the cluster replicates, by the name of their table. The store, the snapshot
 // and the wire all speak of tables by these names.
+import type { Alerting } from './alert.ts';
 import type { Certificate, Issuers } from './certificate.ts';
 import type { Cluster } from './cluster.ts';
 import type { Network } from './networks/network.ts';
@@ -22,6 +23,7 @@ export interface ModelObjects {
   readonly volume: Volume;
   readonly certificate: Certificate;
   readonly issuers: Issuers;
+  readonly alerting: Alerting;
   readonly operation: Operation;
   readonly stack: Stack;
   readonly release: Release;
@@ -41,6 +43,7 @@ export const TABLE_NAMES = [
   'volume',
   'certificate',
   'issuers',
+  'alerting',
   'operation',
   'stack',
   'release',

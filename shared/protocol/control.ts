@@ -229,6 +229,8 @@ export interface ManagerState {
   readonly hasQuorum: boolean;
   /** The last call with which this process asked to join raft. Empty if it made none. */
   readonly joinAttempt: string;
+  /** It has told a channel of alerts that there is no leader. */
+  readonly hasToldOutage?: true;
 }
 
 export interface ManagerService {

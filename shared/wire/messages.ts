@@ -1,4 +1,5 @@
 // The schema of all cluster protocols but raft's own messages.
+import type { ProtoGrpcType as Alerts } from './generated/alerts.ts';
 import type { ProtoGrpcType as Backup } from './generated/backup.ts';
 import type { ProtoGrpcType as Ca } from './generated/ca.ts';
 import type { ProtoGrpcType as Channels } from './generated/channels.ts';
@@ -20,7 +21,8 @@ type Package<Types extends { readonly skein: { readonly v1: object } }> = Types[
 
 interface Types {
   readonly skein: {
-    readonly v1: Package<Backup> &
+    readonly v1: Package<Alerts> &
+      Package<Backup> &
       Package<Ca> &
       Package<Channels> &
       Package<Control> &

@@ -1,7 +1,8 @@
 // The commands that say what is going on, against real faults: `service ps --explain`, `--dry-run`, `top` and `doctor`.
 import { expect, onTestFinished, test } from 'vitest';
+import { mailServer, webServer } from '../support/alert_servers.ts';
 import { useCluster } from './support/cluster.ts';
-import { addressOf, type Host, lab } from './support/lab.ts';
+import { addressOf, type Host, lab, logOf, machineAddress } from './support/lab.ts';
 import { service } from './support/services.ts';
 
 const cluster = useCluster({ managers: 1, workers: 2 });
@@ -34,6 +35,39 @@ async function drop(host: Host, match: string): Promise<void> {
 test('the doctor raises no alarm in a sound cluster', async () => {
   // The disk and the kernel are those of the machine that runs the test.
   await says('doctor', ['the cluster and 3 nodes', /^(?!.*\n(?:critical|warning): (?!disk|kernel))/s]);
+});
+
+test('the leader reaches the channels of alerts, the doctor names one that fails, and no address comes out', async () => {
+  const web = await webServer({
+    host: machineAddress,
+    answer: (response, { url }) => response.writeHead(url === '/sesame/gone' ? 404 : 200).end(url),
+  });
+  const mail = await mailServer({ disabledCommands: ['STARTTLS'], allowInsecureAuth: true }, machineAddress);
+  onTestFinished(async () => {
+    await skein('alert rm mail pulse wrong');
+    web.close();
+    mail.close();
+  });
+  const add = (name: string, type: string, input: string) =>
+    lab.exec('h1', ['skein', 'alert', 'add', name, `--${type}`, '-'], { input });
+  await says('doctor', ['note: alerts', 'Run: skein alert add --help']);
+  await add('mail', 'mail', `${mail.url}&tls=off`);
+  await add('pulse', 'heartbeat', `${web.url}/sesame/pulse`);
+  await expect.poll(() => web.got.map(({ url }) => url)).toContain('/sesame/pulse');
+  await add('wrong', 'slack', `${web.url}/sesame/gone`);
+  const outputs = [];
+  for (const line of ['alert mute --for 1d --node h2', 'alert test', 'alert ls', 'doctor', 'alert unmute']) {
+    outputs.push(await skein(line));
+  }
+  expect(outputs).toEqual([
+    expect.stringContaining('Muted node h2'),
+    expect.stringMatching(/Channel mail works.*channel wrong fails: .* status 404.*exit 1/s),
+    expect.stringMatching(/wrong +slack +\d+ +began to fail.*MUTED.*node h2/s),
+    expect.stringMatching(/warning: alerts\n +Channel wrong has failed.*skein alert test wrong/s),
+    expect.stringContaining('Nothing is muted'),
+  ]);
+  expect(mail.got.flatMap(({ headers }) => headers)).toContain('Subject: [skein] Test: channel mail works');
+  expect(JSON.stringify([outputs, await logOf('h1')])).not.toMatch(/sesame|shop\.test/);
 });
 
 test('explain, top and doctor say why a service waits', async () => {

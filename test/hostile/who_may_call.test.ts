@@ -22,6 +22,14 @@ const MANAGERS: readonly Member[] = ['manager'];
 const NOBODY: readonly Member[] = [];
 
 const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>>> = {
+  Alerts: {
+    GetStatus: MANAGERS,
+    AddChannel: MANAGERS,
+    RemoveChannel: MANAGERS,
+    TestChannel: MANAGERS,
+    Mute: MANAGERS,
+    EndOutage: MANAGERS,
+  },
   Ca: { GetRootCertificate: EVERYBODY, IssueCertificate: EVERYBODY },
   Backup: {
     Create: NOBODY,

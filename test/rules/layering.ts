@@ -121,6 +121,17 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/ca': ['shared', 'manager/certificates/checks.ts', 'manager/store'],
   'manager/certificates': ['shared', 'manager/store'],
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
+  'manager/alerts': [
+    'shared',
+    'manager/certificates/bundle.ts',
+    'manager/channels',
+    'manager/control',
+    ...DATA_RULES,
+    'manager/overview/domains.ts',
+    'manager/raft/api.ts',
+    'manager/stacks',
+    'manager/store',
+  ],
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
   'manager/backup': [
     'shared',

@@ -1,5 +1,7 @@
 // Virtual time, and one queue for all events. Events run one after the other, and all promises settle in between.
 // So a history depends only on its seed. It knows no nodes and no protocol.
+import type { OutageMemory } from '../../manager/alerts/outage.ts';
+import type { PartsDependencies } from '../../manager/parts.ts';
 import { SliceQueue } from '../../shared/async/slice_queue.ts';
 import { type Clock, sleepBy, type Timer } from '../../shared/clock.ts';
 import { type Random, seededRandom } from '../../shared/random.ts';
@@ -86,9 +88,15 @@ export class Violation extends Error {
 /** A longer history is a violation too. */
 const MAX_EVENTS = 3_000_000;
 
+export type SimulatedAlerting = NonNullable<PartsDependencies['alerting']> & {
+  readonly memory: OutageMemory;
+};
+
 export class World {
   /** What a running container uses. While it is unset, nodes report no figures. */
   nanoCpusOfTask: (() => number) | undefined;
+  /** The outside world of a manager's alerts. While it is unset, managers send none. */
+  alerting: ((nodeId: string, clock: Clock) => SimulatedAlerting) | undefined;
   readonly seed: number;
   now = 0;
   /** Whether nodes list the features of this release. */

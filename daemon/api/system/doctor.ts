@@ -27,7 +27,7 @@ export function doctorRoutes(app: FastifyInstance, backend: DoctorBackend): void
     };
   });
   app.post('/skein/doctor/facts', async (request) => {
-    const images = body(request, 'FactsRequest').strings('Images');
-    return (await backend.doctor()).facts(images);
+    const fields = body(request, 'FactsRequest');
+    return (await backend.doctor()).facts(fields.strings('Images'), fields.boolean('SkipLinks'));
   });
 }

@@ -106,6 +106,7 @@ function factOf(
     case 'volume':
     case 'certificate':
     case 'issuers':
+    case 'alerting':
     case 'operation':
     case 'stack':
     case 'release':

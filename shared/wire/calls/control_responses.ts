@@ -156,6 +156,7 @@ export const managerState = bytesCodec(
     managers: state.managers,
     hasQuorum: state.hasQuorum,
     joinAttempt: state.joinAttempt,
+    hasToldOutage: state.hasToldOutage === true,
   }),
   (wire): ManagerState => ({
     nodeId: nonEmpty(wire.nodeId, 'ManagerState.node_id'),
@@ -165,6 +166,7 @@ export const managerState = bytesCodec(
     managers: integer(wire.managers, 'ManagerState.managers'),
     hasQuorum: wire.hasQuorum,
     joinAttempt: wire.joinAttempt,
+    ...(wire.hasToldOutage && { hasToldOutage: true }),
   }),
 );
 

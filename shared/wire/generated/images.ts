@@ -4,6 +4,19 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { AgentMessage as _skein_v1_AgentMessage, AgentMessage__Output as _skein_v1_AgentMessage__Output } from './skein/v1/AgentMessage.ts';
+import type { Alert as _skein_v1_Alert, Alert__Output as _skein_v1_Alert__Output } from './skein/v1/Alert.ts';
+import type { AlertChannel as _skein_v1_AlertChannel, AlertChannel__Output as _skein_v1_AlertChannel__Output } from './skein/v1/AlertChannel.ts';
+import type { AlertChannelSpec as _skein_v1_AlertChannelSpec, AlertChannelSpec__Output as _skein_v1_AlertChannelSpec__Output } from './skein/v1/AlertChannelSpec.ts';
+import type { AlertEndedFault as _skein_v1_AlertEndedFault, AlertEndedFault__Output as _skein_v1_AlertEndedFault__Output } from './skein/v1/AlertEndedFault.ts';
+import type { AlertFault as _skein_v1_AlertFault, AlertFault__Output as _skein_v1_AlertFault__Output } from './skein/v1/AlertFault.ts';
+import type { AlertFinding as _skein_v1_AlertFinding, AlertFinding__Output as _skein_v1_AlertFinding__Output } from './skein/v1/AlertFinding.ts';
+import type { AlertMessage as _skein_v1_AlertMessage, AlertMessage__Output as _skein_v1_AlertMessage__Output } from './skein/v1/AlertMessage.ts';
+import type { AlertMute as _skein_v1_AlertMute, AlertMute__Output as _skein_v1_AlertMute__Output } from './skein/v1/AlertMute.ts';
+import type { AlertReport as _skein_v1_AlertReport, AlertReport__Output as _skein_v1_AlertReport__Output } from './skein/v1/AlertReport.ts';
+import type { AlertSubject as _skein_v1_AlertSubject, AlertSubject__Output as _skein_v1_AlertSubject__Output } from './skein/v1/AlertSubject.ts';
+import type { AlertSuspect as _skein_v1_AlertSuspect, AlertSuspect__Output as _skein_v1_AlertSuspect__Output } from './skein/v1/AlertSuspect.ts';
+import type { AlertWatch as _skein_v1_AlertWatch, AlertWatch__Output as _skein_v1_AlertWatch__Output } from './skein/v1/AlertWatch.ts';
+import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Alerting__Output } from './skein/v1/Alerting.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
 import type { AppliedView as _skein_v1_AppliedView, AppliedView__Output as _skein_v1_AppliedView__Output } from './skein/v1/AppliedView.ts';
@@ -211,6 +224,21 @@ export interface ProtoGrpcType {
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
       AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
       AgentMessage: MessageTypeDefinition<_skein_v1_AgentMessage, _skein_v1_AgentMessage__Output>
+      Alert: MessageTypeDefinition<_skein_v1_Alert, _skein_v1_Alert__Output>
+      AlertChannel: MessageTypeDefinition<_skein_v1_AlertChannel, _skein_v1_AlertChannel__Output>
+      AlertChannelKind: EnumTypeDefinition
+      AlertChannelSpec: MessageTypeDefinition<_skein_v1_AlertChannelSpec, _skein_v1_AlertChannelSpec__Output>
+      AlertEndedFault: MessageTypeDefinition<_skein_v1_AlertEndedFault, _skein_v1_AlertEndedFault__Output>
+      AlertEvent: EnumTypeDefinition
+      AlertFault: MessageTypeDefinition<_skein_v1_AlertFault, _skein_v1_AlertFault__Output>
+      AlertFinding: MessageTypeDefinition<_skein_v1_AlertFinding, _skein_v1_AlertFinding__Output>
+      AlertMessage: MessageTypeDefinition<_skein_v1_AlertMessage, _skein_v1_AlertMessage__Output>
+      AlertMute: MessageTypeDefinition<_skein_v1_AlertMute, _skein_v1_AlertMute__Output>
+      AlertReport: MessageTypeDefinition<_skein_v1_AlertReport, _skein_v1_AlertReport__Output>
+      AlertSubject: MessageTypeDefinition<_skein_v1_AlertSubject, _skein_v1_AlertSubject__Output>
+      AlertSuspect: MessageTypeDefinition<_skein_v1_AlertSuspect, _skein_v1_AlertSuspect__Output>
+      AlertWatch: MessageTypeDefinition<_skein_v1_AlertWatch, _skein_v1_AlertWatch__Output>
+      Alerting: MessageTypeDefinition<_skein_v1_Alerting, _skein_v1_Alerting__Output>
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
       AppArmorOptions: MessageTypeDefinition<_skein_v1_AppArmorOptions, _skein_v1_AppArmorOptions__Output>

@@ -6,6 +6,7 @@ import { loadSync } from '@grpc/proto-loader';
 import type { MethodDefinition, ServiceDefinition } from '@grpc/proto-loader';
 import { describe, expect, it } from 'vitest';
 import type { Caller } from '../../rpc/method.ts';
+import { alertMethods } from './alerts.ts';
 import { backupMethods } from './backup.ts';
 import { caMethods } from './ca.ts';
 import { channelAnnouncerMethods, channelMethods } from './channels.ts';
@@ -22,6 +23,7 @@ import { overviewMethods } from './overview.ts';
 import { raftMembershipMethods } from './raft_membership.ts';
 
 const TABLES = {
+  Alerts: alertMethods,
   Backup: backupMethods,
   Ca: caMethods,
   ChannelAnnouncer: channelAnnouncerMethods,
@@ -55,6 +57,7 @@ interface Entry {
 const proto = fileURLToPath(new URL('../../../proto', import.meta.url));
 const declared = loadSync(
   [
+    'alerts.proto',
     'backup.proto',
     'ca.proto',
     'channels.proto',

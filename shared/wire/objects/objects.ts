@@ -2,6 +2,7 @@
 // worker's task database hold.
 import type { ModelObjects, TableName } from '../../model/objects.ts';
 import type { Task } from '../../model/task.ts';
+import { decodeAlerting, encodeAlerting } from './alert.ts';
 import { decodeCertificate, decodeIssuers, encodeCertificate, encodeIssuers } from './certificate.ts';
 import { decodeCluster, encodeCluster } from './cluster.ts';
 import { malformed } from '../fields.ts';
@@ -35,6 +36,7 @@ const NONE: Encoded<StoreObject__Output> = {
   volume: undefined,
   certificate: undefined,
   issuers: undefined,
+  alerting: undefined,
   operation: undefined,
   stack: undefined,
   release: undefined,
@@ -73,6 +75,7 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
     decodeCertificate,
   ),
   issuers: objectCodec('issuers', messages.message('Issuers'), encodeIssuers, decodeIssuers),
+  alerting: objectCodec('alerting', messages.message('Alerting'), encodeAlerting, decodeAlerting),
   operation: objectCodec('operation', messages.message('Operation'), encodeOperation, decodeOperation),
   stack: objectCodec('stack', messages.message('Stack'), encodeStack, decodeStack),
   release: objectCodec('release', messages.message('Release'), encodeRelease, decodeRelease),

@@ -52,6 +52,11 @@ export class Cluster {
 
   async raise(): Promise<void> {
     await lab.down();
+    await this.raiseHere();
+  }
+
+  /** Keeps what the test has put into the hosts' folders. */
+  async raiseHere(): Promise<void> {
     const { flags } = this.layout;
     await lab.up(this.hosts.length, flags === undefined ? {} : { SKEIN_LAB_FLAGS: flags });
     await run(`${projectRoot}deploy/web-image.sh`, [IMAGE_FILE]);

@@ -224,6 +224,7 @@ export class Host {
         moveSteps: (...move) =>
           simulatedSteps({ clock, random, reach: (nodeId) => this.reach(nodeId) }, ...move),
       }),
+      alerting: world.alerting?.(this.nodeId, clock),
       place: this.place,
       nodeId: this.nodeId,
       clusterId: this.options.clusterId,

@@ -1,6 +1,8 @@
 // Simulates a manager process: the real parts of `manager/running_manager.ts` on a simulated disk and network.
 // Certificates, sockets and TLS are left out, and the simulated network says who calls.
 
+import { OutageWatch } from '../../../manager/alerts/outage_watch.ts';
+import { AlertCalls } from '../../../manager/alerts/service.ts';
 import { decideRole } from '../../../manager/ca/role.ts';
 import { clusterWatch } from '../../../manager/hosts/cluster_watch.ts';
 import type { SendProbe } from '../../../manager/hosts/probe.ts';
@@ -21,7 +23,8 @@ import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { NodeRole } from '../../../shared/model/node.ts';
-import type { ControlService, ManagerService } from '../../../shared/protocol/control.ts';
+import type { AlertService } from '../../../shared/protocol/alerts.ts';
+import type { ControlService, ManagerState, ManagerService } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type {
   RaftMember,
@@ -31,6 +34,7 @@ import type {
 import type { Random } from '../../../shared/random.ts';
 import { type LeaderRoute, toLeader } from '../../../shared/rpc/forward.ts';
 import type { MethodTable } from '../../../shared/rpc/method.ts';
+import { alertMethods } from '../../../shared/wire/methods/alerts.ts';
 import { controlMethods } from '../../../shared/wire/methods/control.ts';
 import { dispatcherMethods } from '../../../shared/wire/methods/dispatcher.ts';
 import { electionMethods } from '../../../shared/wire/methods/elections.ts';
@@ -42,7 +46,7 @@ import type { SimDisk } from './disk.ts';
 import type { Place } from '../network/network.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
-import type { Scope } from '../world.ts';
+import type { Scope, SimulatedAlerting } from '../world.ts';
 import type { MoveDependencies } from '../../../manager/data_moves/attempt.ts';
 
 /** So the switch comes in the middle of a history, if its nodes list their features. */
@@ -77,6 +81,8 @@ export interface ManagerDependencies {
   readonly sendProbe?: SendProbe;
   /** Absent: this manager moves no volumes. */
   readonly moveSteps?: MoveDependencies['steps'];
+  /** Absent: this manager sends no alerts. */
+  readonly alerting?: SimulatedAlerting | undefined;
   readonly makeTransport: () => Transport;
   readonly transfers: Transfers;
   readonly wrap: (store: StateMachine) => StateMachine;
@@ -96,6 +102,7 @@ export const renewalMethods = {
 export class ManagerProcess {
   readonly parts: ManagerParts;
   readonly control: ControlService;
+  readonly alerts: AlertService;
   raft: ConsensusNode | undefined;
   leads = false;
   /** Starts the control loops of a restored state. */
@@ -105,6 +112,7 @@ export class ManagerProcess {
   private readonly dependencies: ManagerDependencies;
   private transport: Transport | undefined;
   private joinAttempt = '';
+  private outages: OutageWatch | undefined;
 
   constructor(dependencies: ManagerDependencies) {
     this.dependencies = dependencies;
@@ -119,12 +127,12 @@ export class ManagerProcess {
       wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
       moveSteps: dependencies.moveSteps,
       backupWork: (attempt, signal) => this.backupWork(attempt, signal),
+      alerting: dependencies.alerting,
       compactLogTasks: COMPACT_LOG_TASKS,
       defer: (callback) => void clock.after(0, callback),
       leaderAddress: () => this.leader()?.address ?? '',
       managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
-      probe: (address, _nodeId, signal) =>
-        rpc.client(managerMethods, this.caller(), placeOfAddress(address)).getState(this.context(signal)),
+      probe: (address, _nodeId, signal) => this.probe(address, signal),
       hostLives: (address) => dependencies.hostLives(placeOfHost(address)),
     });
     const atLeader = <Service extends object>(table: MethodTable<Service>, service: Service): Service =>
@@ -134,6 +142,11 @@ export class ManagerProcess {
         { raft, clock },
       );
     this.control = atLeader(controlMethods, this.parts.control);
+    const send = dependencies.alerting?.send ?? (async () => undefined);
+    this.alerts = atLeader<AlertService>(
+      alertMethods,
+      new AlertCalls({ store: this.parts.store, raft, send }),
+    );
     const manager: ManagerService = {
       getState: async () => ({
         nodeId: dependencies.nodeId,
@@ -143,10 +156,12 @@ export class ManagerProcess {
         managers: 0,
         hasQuorum: this.leader() !== undefined,
         joinAttempt: this.joinAttempt,
+        ...(this.outages?.hasTold && { hasToldOutage: true }),
       }),
     };
     const services = new Map<object, object>([
       [controlMethods, this.control],
+      [alertMethods, this.alerts],
       [raftMembershipMethods, atLeader<RaftMembershipService>(raftMembershipMethods, this.parts.membership)],
       [managerMethods, manager],
       [dispatcherMethods, this.parts.dispatcher],
@@ -247,11 +262,28 @@ export class ManagerProcess {
       leadership.set(this.leads).catch(onFatal);
     };
     await raft.start();
-    const { sendProbe } = this.dependencies;
+    const { sendProbe, alerting } = this.dependencies;
+    if (alerting !== undefined) {
+      this.outages = new OutageWatch({
+        ...alerting,
+        clock,
+        log,
+        raft,
+        store: this.parts.store,
+        leader: this.alerts,
+        probe: (address, _nodeId, signal) => this.probe(address, signal),
+      });
+      await this.outages.start();
+    }
     if (sendProbe !== undefined) {
       const defer = (callback: () => void) => void clock.after(0, callback);
       clusterWatch({ clock, log, defer, sendProbe, raft, dispatcher: this.parts.dispatcher }).start();
     }
+  }
+
+  private probe(address: string, signal: AbortSignal): Promise<ManagerState> {
+    const { rpc } = this.dependencies;
+    return rpc.client(managerMethods, this.caller(), placeOfAddress(address)).getState(this.context(signal));
   }
 
   /** This node, as other managers see it. */

@@ -25,6 +25,7 @@ import type { BackupService } from '../../../shared/protocol/backup.ts';
 import { createRoot } from '../../../shared/identity/signing.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { LogMessage, LogService } from '../../../shared/protocol/logs.ts';
+import type { AlertService } from '../../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../../shared/protocol/overview.ts';
 import type { DataHome } from '../../../shared/protocol/data.ts';
 import { AsyncQueue } from '../../../shared/async/queue.ts';
@@ -110,6 +111,10 @@ export class SimulatedNode implements NodeBackend {
     this.restored = await text(request.backup);
     this.state = 'manager';
     return SELF;
+  }
+
+  alerts(): AlertService {
+    throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }
 
   overview(): OverviewService {

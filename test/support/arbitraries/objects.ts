@@ -47,6 +47,8 @@ import type {
   Stack,
   WatchedService,
 } from '../../../shared/model/stack.ts';
+import type { Alerting } from '../../../shared/model/alert.ts';
+import { alertChannel, alertMessage, alertWatch } from './alerts.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
@@ -667,6 +669,12 @@ const operation = fc.oneof(
   record<Operation>({ ...storedOperation, kind: fc.constant('restore'), restore: restoreDetails }),
 );
 
+const alerting = fc.oneof(
+  record<Alerting & { kind: 'channel' }>({ id, meta, kind: fc.constant('channel'), channel: alertChannel }),
+  record<Alerting & { kind: 'message' }>({ id, meta, kind: fc.constant('message'), message: alertMessage }),
+  record<Alerting & { kind: 'watch' }>({ id, meta, kind: fc.constant('watch'), watch: alertWatch }),
+);
+
 /** The arbitrary of each table's objects. */
 export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Table]> } = {
   cluster,
@@ -679,6 +687,7 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   volume,
   certificate,
   issuers,
+  alerting,
   operation,
   stack,
   release,

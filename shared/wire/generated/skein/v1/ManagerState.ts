@@ -10,6 +10,7 @@ export interface ManagerState {
   'managers'?: (number | string | Long);
   'hasQuorum'?: (boolean);
   'joinAttempt'?: (string);
+  'hasToldOutage'?: (boolean);
 }
 
 export interface ManagerState__Output {
@@ -20,4 +21,5 @@ export interface ManagerState__Output {
   'managers': (number);
   'hasQuorum': (boolean);
   'joinAttempt': (string);
+  'hasToldOutage': (boolean);
 }

@@ -15,6 +15,7 @@ export const StoreTable = {
   STORE_TABLE_OPERATION: 'STORE_TABLE_OPERATION',
   STORE_TABLE_STACK: 'STORE_TABLE_STACK',
   STORE_TABLE_RELEASE: 'STORE_TABLE_RELEASE',
+  STORE_TABLE_ALERTING: 'STORE_TABLE_ALERTING',
 } as const;
 
 export type StoreTable =
@@ -46,5 +47,7 @@ export type StoreTable =
   | 12
   | 'STORE_TABLE_RELEASE'
   | 13
+  | 'STORE_TABLE_ALERTING'
+  | 30
 
 export type StoreTable__Output = typeof StoreTable[keyof typeof StoreTable]

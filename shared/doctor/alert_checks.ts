@@ -1,0 +1,27 @@
+// Judges the channels of alerts: one that fails, and a cluster that would tell nobody. Pure.
+import { counted } from '../formats/amount_text.ts';
+import type { ChannelView } from '../protocol/alerts.ts';
+import { type Finding, spanText } from './finding.ts';
+
+export function* checkChannels(channels: readonly ChannelView[], now: number): Generator<Finding> {
+  if (channels.every(({ type }) => type === 'heartbeat')) {
+    yield {
+      severity: 'note',
+      check: 'alerts',
+      node: '',
+      problem: 'No channel takes alerts, so skein tells nobody when something is wrong.',
+      command: 'skein alert add --help',
+    };
+  }
+  for (const { name, waiting, error, failingSince } of channels.filter(({ error }) => error !== '')) {
+    const backlog = waiting === 0 ? '' : ` It has not taken ${counted(waiting, 'message')}.`;
+    yield {
+      severity: 'warning',
+      check: 'alerts',
+      node: '',
+      subject: { kind: 'channel', name },
+      problem: `Channel ${name} has failed for ${spanText(now - failingSince)}: ${error}.${backlog}`,
+      command: `skein alert test ${name}`,
+    };
+  }
+}
