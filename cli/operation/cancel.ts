@@ -3,6 +3,7 @@ import { defineCommand } from '../command.ts';
 import type { Output } from '../context.ts';
 import { followOperation } from './follow_operation.ts';
 import { resultText } from './result.ts';
+import { operationPath } from './path.ts';
 
 /** The progress is out of date by then. */
 const UNSHOWN: Output = { write: () => true, once: () => undefined };
@@ -15,7 +16,7 @@ export const command = defineCommand({
   args: { min: 1, max: 1 },
   async run(context, { args: [ref = ''] }) {
     const { api, stdout } = context;
-    await api.post(`/skein/operations/${encodeURIComponent(ref)}/cancel`);
+    await api.post(`${operationPath(ref)}/cancel`);
     const ended = await followOperation(context, ref, { progress: UNSHOWN, notes: stdout });
     stdout.write(`${resultText(ended)}\n`);
     return 0;

@@ -132,6 +132,10 @@ it('cancel waits for the end, and says the result', async () => {
   expect(daemon.request('POST /skein/operations/k3v9/cancel')).toBeDefined();
 });
 
+it.each(['follow', 'cancel', 'inspect'])('%s refuses a text that is no id', async (verb) => {
+  expect((await run(`${verb} ../x`)).stderr).toContain('give an id of `skein operation ls`');
+});
+
 it('inspect prints a field', async () => {
   answerInTurn(is({}));
   expect((await run('inspect -f {{.Author}} k3v9')).stdout).toBe('uid 0\n');

@@ -7,6 +7,7 @@ import { CliError, EXIT_INTERRUPTED } from '../errors.ts';
 import { printable } from '../format/cells.ts';
 import { Board } from './board.ts';
 import { isOpen } from './result.ts';
+import { operationPath } from './path.ts';
 
 /** An election or a restart of the daemon is over by then. */
 const OUTAGE_MS = 60_000;
@@ -70,7 +71,7 @@ async function nextLook(
   const begunAt = now();
   while (!signal.aborted) {
     try {
-      return await api.get<OperationJson>(`/skein/operations/${encodeURIComponent(id)}`, {
+      return await api.get<OperationJson>(operationPath(id), {
         query: { after },
         signal,
       });
