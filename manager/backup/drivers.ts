@@ -120,6 +120,6 @@ function giveUpRestore(operation: OperationOf<'restore'>): OperationOf<'restore'
       ? 'No home has changed'
       : `It has restored ${as || namesText(restored)}, and no other home has changed`;
   const late =
-    'If a node had all files already, they stay there, and the copy that it had is named NAME.before-ID';
+    'If a node had all files already, they stay there, and `skein volume ls --cluster` shows the copy that it had';
   return { ...operation, error: `${operation.error}. ${state}. ${late}` };
 }
