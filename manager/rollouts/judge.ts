@@ -5,9 +5,10 @@ import { isJob, isOfNewestRun } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Rollout, RolloutFault } from '../../shared/model/stack.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { isServing, type Task } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import type { ReadView } from '../store/api.ts';
+import { isOnDownNode } from '../store/lost_task.ts';
 import { hasFailed, newestFirst, type Standing, standingOf } from './standing.ts';
 
 /** Of one service. The store keeps only the last few tasks of a replica. */
@@ -42,6 +43,7 @@ export class Judge {
         since: rollout.since,
         wanted: isGlobal ? view.taskCounts(service.id).desired : wantedReplicas(service, []),
         tasks,
+        lostOn: hostOfLostTask(view, tasks),
         failures: this.failuresOf(service, tasks, rollout.since),
         ageMs: (task) => now - (this.since.get(stateKey(task)) ?? now),
         elapsedMs: now - rollout.watchedSince,
@@ -89,6 +91,13 @@ function witnessOf(view: ReadView, service: Service): Task | undefined {
     view.tasksByService(service.id).filter((task) => isCurrent(view, service, task) !== hasReturned),
   );
   return tried.find(hasFailed) ?? tried.find(({ status }) => status.container?.containerId);
+}
+
+function hostOfLostTask(view: ReadView, tasks: readonly Task[]): string | undefined {
+  const lost = tasks.find(
+    (task) => task.desiredState === 'running' && isServing(task) && isOnDownNode(view, task),
+  );
+  return lost && (view.get('node', lost.nodeId)?.description?.hostname ?? lost.nodeId);
 }
 
 function isCurrent(view: ReadView, service: Service, task: Task): boolean {

@@ -31,6 +31,8 @@ export interface Sight {
   readonly wanted: number;
   /** Those of its present spec. */
   readonly tasks: readonly Task[];
+  /** The node that is down, although it has one of these that should serve. */
+  readonly lostOn: string | undefined;
   /** The tasks that have failed during the rollout. */
   readonly failures: readonly Task[];
   /** How long a task has been in its state. */
@@ -91,6 +93,11 @@ export function standingOf(sight: Sight): Standing {
     return { state: 'busy', text: 'rolling back' };
   }
   const standing = ofReplicas(sight);
+  if (standing.state === 'done' && sight.lostOn !== undefined) {
+    // A dead host must not keep new code from the other services.
+    const text = `a replica waits for ${sight.lostOn}, which is down: see \`skein doctor\``;
+    return { state: isChanged ? 'busy' : 'done', text };
+  }
   if (state !== 'updating' || standing.state === 'failed') {
     return standing;
   }
