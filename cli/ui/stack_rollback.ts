@@ -41,7 +41,13 @@ export async function rollBackStack(api: Client, asked: StackRollback): Promise<
   const interrupt = { signal: () => new AbortController().signal };
   const submitted = await submit(
     { api, stderr: SILENT, env: {}, interrupt },
-    { ...submission, timeoutNs: DEFAULT_TIMEOUT_NS, withRegistryAuth: false, rollsBackOnFailure: false },
+    {
+      ...submission,
+      timeoutNs: DEFAULT_TIMEOUT_NS,
+      withRegistryAuth: false,
+      rollsBackOnFailure: false,
+      isRollback: true,
+    },
   );
   if (submitted === undefined) {
     throw new Refusal(409, `another command changes ${asked.stack}: try again when it has ended`);

@@ -1,6 +1,8 @@
 // The turns in the course of a rollout. Each runs in a transaction, and returns the operation's next form.
+import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import type { OperationOf } from '../../shared/model/operation.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Rollout, RolloutFault, RolloutPlan } from '../../shared/model/stack.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { refusalOf } from '../control/errors.ts';
@@ -35,6 +37,19 @@ export function planOf(view: ReadView, { id, rollout }: RolloutOperation): Rollo
     throw new SkeinError('conflict', 'stack-changed', `stack ${rollout.stack} has been removed`);
   }
   return stack.plan;
+}
+
+/** A changed service that somebody has stopped or scaled to 0. It would pass for ready without having run. */
+export function haltedService(view: ReadView, operation: RolloutOperation): string | undefined {
+  const { releaseId, isUndoing } = operation.rollout;
+  const planned = releaseId === '' || isUndoing ? [] : planOf(view, operation).services;
+  return planned.find(
+    ({ spec }) => !isHalted(spec) && view.byName('service', spec.name).some((now) => isHalted(now.spec)),
+  )?.spec.name;
+}
+
+function isHalted(spec: ServiceSpec): boolean {
+  return isStoppedByUser(spec) || (spec.mode.kind === 'replicated' && spec.mode.replicas === 0);
 }
 
 export function withRollout(operation: RolloutOperation, fields: Partial<Rollout>): RolloutOperation {

@@ -16,6 +16,7 @@ import {
   afterFailure,
   afterVerdict,
   cutShort,
+  haltedService,
   planOf,
   type RolloutOperation,
   withRollout,
@@ -120,6 +121,10 @@ export class RolloutDriver implements Driver<RolloutOperation> {
     for (;;) {
       const lookedAt = clock.monotonic();
       const { phase, timeoutMs, watchedSince, releaseId, isUndoing, since } = attempt.operation.rollout;
+      const halted = haltedService(store.view, attempt.operation);
+      if (halted !== undefined) {
+        return interrupt(attempt, `${halted} was stopped before the release was ready`);
+      }
       const now = store.now();
       const standings = judge.look(store.view, attempt.operation.rollout, now);
       attempt.show([...standings].map(([name, { state, text }]) => ({ name, state, text })));
@@ -129,8 +134,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
       const isOpen = isAtCanary || (isBusy && !isLate);
       const givesWay = isOpen && this.mustGiveWay(attempt.operation, begunAt);
       if (givesWay && !hasFailed) {
-        const error = releaseId === '' ? 'nobody follows it' : 'it gave way to a later command';
-        return attempt.write((operation, tx) => cutShort(tx, { ...operation, state: 'cancelled', error }));
+        return interrupt(attempt, releaseId === '' ? 'nobody follows it' : 'it gave way to a later command');
       }
       if (givesWay || (!isOpen && (!isUndoing || now - since >= LAST_WORDS_MS))) {
         const faults = faultsAmong(store.view, standings);
@@ -181,6 +185,10 @@ export class RolloutDriver implements Driver<RolloutOperation> {
       signal.removeEventListener('abort', wake);
     }
   }
+}
+
+function interrupt(attempt: RolloutAttempt, error: string): Promise<void> {
+  return attempt.write((operation, tx) => cutShort(tx, { ...operation, state: 'cancelled', error }));
 }
 
 function summaryOf(standings: Standings) {

@@ -3,6 +3,7 @@ import { newId } from '../../shared/ids.ts';
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NetworkSpec } from '../../shared/model/networks/network.ts';
+import { canariesOf } from '../../shared/model/rollout.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { PlannedData, PlannedService, RolloutPlan } from '../../shared/model/stack.ts';
 import type { Random } from '../../shared/random.ts';
@@ -29,7 +30,13 @@ export type Change =
       readonly spec: ServiceSpec;
       readonly predecessor?: ServiceSpec | undefined;
     }
-  | { readonly kind: 'update-service'; readonly id: Id; readonly spec: ServiceSpec }
+  /** `isPromoted`: it waits at no canary. */
+  | {
+      readonly kind: 'update-service';
+      readonly id: Id;
+      readonly spec: ServiceSpec;
+      readonly isPromoted: boolean;
+    }
   | { readonly kind: 'create-network'; readonly spec: NetworkSpec }
   | { readonly kind: 'remove-network'; readonly id: Id }
   /** It stays if it is in use. */
@@ -55,7 +62,7 @@ export function sendingSteps(plan: RolloutPlan): readonly Step[] {
       case 'create':
         return [{ kind: 'create-service', spec }];
       case 'update':
-        return [{ kind: 'update-service', id, spec }];
+        return [{ kind: 'update-service', id, spec, isPromoted: plan.isRollback }];
       case 'replace':
         return [...removal([id]), { kind: 'create-service', spec, predecessor: before.get(spec.name) }];
     }
@@ -103,7 +110,10 @@ export function apply(on: Writer, change: Change): void {
       return;
     case 'update-service': {
       const { version } = resolve(tx, 'service', change.id).meta;
-      updateService(on, { ref: change.id, version, spec: change.spec, rollback: 'none' });
+      const { service } = updateService(on, { ref: change.id, version, spec: change.spec, rollback: 'none' });
+      if (change.isPromoted && canariesOf(service.spec)) {
+        tx.update('service', { ...service, promotedVersion: service.specVersion });
+      }
       return;
     }
     case 'create-network':

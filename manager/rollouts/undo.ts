@@ -69,6 +69,7 @@ export function undoPlan(view: ReadView, stack: string, plan: RolloutPlan, since
     removedLast: hasRivals ? [] : created,
     prunedNetworks: displaced.length === 0 ? newNetworks : [],
     rollsBackOnFailure: false,
+    isRollback: true,
     servicesBefore: [],
     networksBefore: [],
   };

@@ -79,6 +79,8 @@ export interface RolloutWish {
   readonly removedLast: readonly Id[];
   readonly prunedNetworks: readonly Id[];
   readonly rollsBackOnFailure: boolean;
+  /** It returns to earlier specs, so it waits at no canary. */
+  readonly isRollback: boolean;
 }
 
 export interface RolloutPlan extends RolloutWish {

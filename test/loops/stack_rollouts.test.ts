@@ -5,11 +5,13 @@ import { RolloutDriver } from '../../manager/rollouts/driver.ts';
 import { releasesOf } from '../../manager/stacks/release_configs.ts';
 import { neededFeature } from '../../manager/store/newer_state.ts';
 import { RELEASE_LABEL, RELEASE_STATE_LABEL } from '../../shared/api/stack_history.ts';
+import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import { CANARY_LABEL } from '../../shared/model/rollout.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { RolloutWish } from '../../shared/model/stack.ts';
+import { isContainerTask, isServing } from '../../shared/model/task.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { containerSpec, network, node, taskSpec } from '../support/objects.ts';
 import { JOB, servicesIn, stackSpec, submission } from '../support/rollouts.ts';
@@ -179,6 +181,48 @@ it('an aborted canary ends as a failed release', async () => {
     ['failed', 'deployed'],
     ['cache v1 replicated', 'web v1 replicated'],
   ]);
+});
+
+it.each([
+  ['a rollback', 'v0', true],
+  ['a deploy of the files from before', 'v1', false],
+])('%s waits at no canary, and leaves no replica of it', async (_, image, isRollback) => {
+  await toCanary();
+  const { labels, mode } = loops.service('s_web').spec;
+  await deploy([spec('web', image, { labels, mode })], { isRollback });
+  expect(history()).toEqual(['deployed', 'interrupted', 'deployed']);
+  const running = loops.store.view.tasksByService(idOf('web')).filter(isContainerTask).filter(isServing);
+  expect(running.map((task) => task.spec.container.image)).toEqual([image, image, image]);
+});
+
+it.each([
+  ['stopped', ({ labels }: ServiceSpec) => ({ labels: { ...labels, [STOPPED_LABEL]: 'true' } })],
+  ['scaled to 0', () => ({ mode: { kind: 'replicated', replicas: 0 } }) as const],
+])('a release whose service is %s before it is ready is not good', async (_, change) => {
+  await toCanary();
+  const { meta, spec } = loops.service('s_web');
+  const halted = { ...spec, ...change(spec) };
+  await loops.api.updateService(
+    { ref: 's_web', version: meta.version, spec: halted, rollback: 'none' },
+    CONTEXT,
+  );
+  await loops.clock.advance(50_000);
+  expect(history()).toEqual(['interrupted', 'deployed']);
+});
+
+it('names the dead host of a database that the release leaves alone', async () => {
+  const mounts = [{ type: 'volume', source: 'data', target: '/data', readOnly: false }] as const;
+  await deploy([spec('db', 'v1', { task: taskSpec({ container: containerSpec({ mounts }) }) })]);
+  await loops.setNode(loops.store.view.tasksByService(idOf('db'))[0]?.nodeId ?? '', { state: 'down' });
+  const watched = [
+    { name: 's_db', isChanged: false },
+    { name: 's_web', isChanged: true },
+  ];
+  const ref = await deploy([spec('web', 'v1')], { watched }, 5_000);
+  expect(await loops.api.getOperation({ ref, after: '' }, CONTEXT)).toMatchObject({
+    state: 'done',
+    parts: [{ text: expect.stringContaining('which is down') }, { text: '1/1 running' }],
+  });
 });
 
 it('the next deploy ends a canary at once', async () => {

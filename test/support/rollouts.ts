@@ -62,6 +62,7 @@ export function submission(
       removedLast: [],
       prunedNetworks: [],
       rollsBackOnFailure: false,
+      isRollback: false,
       ...wish,
     },
   };

@@ -11,6 +11,12 @@ export interface Setback {
   readonly canGoBack: boolean;
 }
 
+/** `stack rm` cancels a rollout too. */
+export function adviceAfterCancel({ stack, canGoBack }: Pick<Setback, 'stack' | 'canGoBack'>): string {
+  const back = canGoBack ? `, or go back with \`skein stack rollback ${stack}\`` : '';
+  return `Its changes so far stay. Unless the stack was removed, deploy again${back}.`;
+}
+
 /** Waiting comes first, because a change cuts a first import short. */
 export function adviceAfter({ stack, isLate, isUndone, rollbackTo, canGoBack }: Setback): readonly string[] {
   const back = canGoBack ? `, or go back with \`skein stack rollback ${stack}\`` : '';

@@ -17,7 +17,7 @@ const VERDICTS = { refused: '', failed: ' failed', late: ' is not ready in time 
 
 export interface Outcome {
   /** `sent`: the services have their specs, and nobody waits for them. */
-  readonly state: 'ready' | 'sent' | 'canary' | 'failed';
+  readonly state: 'ready' | 'sent' | 'canary' | 'failed' | 'cancelled';
   /** Why it has failed. */
   readonly lines: readonly string[];
   /** The time limit came while a service was still on its way. */
@@ -54,7 +54,7 @@ export async function followRollout(
     rollout = await read();
   }
   return {
-    state: 'failed',
+    state: first.State === 'cancelled' ? 'cancelled' : 'failed',
     lines: lines.length > 0 ? lines : [`the rollout has ended early: ${printable(first.Error)}`],
     isLate: !rollout.Undone && rollout.Faults.some(({ Kind }) => Kind === 'late'),
     isUndone: rollout.Undone,

@@ -19,7 +19,7 @@ import { tryPlan } from '../plan/trial.ts';
 import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
 import { type Release, releasesAmong, specsOf } from '../releases.ts';
 import { awaitTurn, checkInterrupt } from '../waits.ts';
-import { adviceAfter, type Setback } from './advice.ts';
+import { adviceAfter, adviceAfterCancel, type Setback } from './advice.ts';
 import { followRollout, judgeServices, type Outcome } from './follow.ts';
 import { submit } from './submit.ts';
 
@@ -59,6 +59,9 @@ export async function rollOut(
 ): Promise<number> {
   if (flags.format !== undefined && flags.format !== 'json') {
     throw new UsageError(`invalid --format "${flags.format}": a plan is printed as text, or as json`);
+  }
+  if ((flags.timeout ?? 0) < 0) {
+    throw new UsageError('invalid --timeout: give a duration such as 5m, or 0 for no limit');
   }
   const progress = { ...context, stdout: progressOutput(context, flags) };
   const timeoutNs = flags.timeout ?? DEFAULT_TIMEOUT_NS;
@@ -103,6 +106,7 @@ export async function rollOut(
       timeoutNs,
       withRegistryAuth: flags['with-registry-auth'],
       rollsBackOnFailure: flags['rollback-on-failure'],
+      isRollback: rollbackTo !== undefined,
     });
     if (submitted !== undefined) {
       const canGoBack =
@@ -203,6 +207,9 @@ async function attend(
 }
 
 function checkOutcome({ state, lines, isLate, isUndone }: Outcome, ways: Ways): void {
+  if (state === 'cancelled') {
+    throw new CliError([...lines, adviceAfterCancel(ways)].join('\n'));
+  }
   if (state === 'failed') {
     throw new CliError([...lines, ...adviceAfter({ isLate, isUndone, ...ways })].join('\n'));
   }

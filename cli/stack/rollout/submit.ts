@@ -33,6 +33,7 @@ export interface Submission {
   readonly timeoutNs: number;
   readonly withRegistryAuth: boolean;
   readonly rollsBackOnFailure: boolean;
+  readonly isRollback: boolean;
 }
 
 /** @returns undefined if another command has changed the stack since the plan was made */
@@ -50,6 +51,7 @@ export async function submit(context: Sender, submission: Submission): Promise<S
       Data: data,
       Timeout: submission.timeoutNs,
       RollbackOnFailure: submission.rollsBackOnFailure,
+      Rollback: submission.isRollback,
     };
     isSent = true;
     const submitted = await api.post<SubmittedJson>(`${stackPath(plan.stack)}/rollouts`, { body });

@@ -51,6 +51,7 @@ export async function readRollout(
       removedLast: json.strings('RemovedLast'),
       prunedNetworks: json.strings('PrunedNetworks'),
       rollsBackOnFailure: json.boolean('RollbackOnFailure'),
+      isRollback: json.boolean('Rollback'),
     },
   };
 }

@@ -54,12 +54,22 @@ export function promote(tx: WriteTransaction, ref: string): void {
   });
 }
 
+function isOnTrial({ spec, specVersion, promotedVersion, updateStatus }: Service): boolean {
+  const isOpen = updateStatus?.state === 'paused' || updateStatus?.state === 'updating';
+  return isOpen && (canariesOf(spec) ?? 0) > 0 && promotedVersion !== specVersion;
+}
+
+/** The tasks from before the canaries need no trial. They would count as its canaries, and the real ones would stay. */
+export function promotingReturn(before: Service, after: Service): Service {
+  const isReturn =
+    same(after.spec.task, before.previousSpec?.task) && !same(after.spec.task, before.spec.task);
+  return isOnTrial(before) && isReturn ? { ...after, promotedVersion: after.specVersion } : after;
+}
+
 /** While canaries run or an update is held, further changes keep the spec from before as the previous one, so that an abort returns to it. */
 export function keepingStable(before: Service, after: Service): Service {
-  const { previousSpec, previousSpecVersion, updateStatus, spec } = before;
-  const isOpen = updateStatus?.state === 'paused' || updateStatus?.state === 'updating';
-  const isTrial = isOpen && (canariesOf(spec) ?? 0) > 0 && before.promotedVersion !== before.specVersion;
-  return (isTrial || before.hold !== undefined) &&
+  const { previousSpec, previousSpecVersion, spec } = before;
+  return (isOnTrial(before) || before.hold !== undefined) &&
     previousSpec !== undefined &&
     previousSpecVersion !== undefined
     ? {

@@ -49,7 +49,7 @@ import {
   resolveNetworks,
 } from '../checks/service_in_cluster.ts';
 import { validateServiceSpec } from '../checks/service_spec.ts';
-import { withHistory, withoutHistory } from './rollouts.ts';
+import { promotingReturn, withHistory, withoutHistory } from './rollouts.ts';
 import { keepingStop, stoppedOrStarted, stopWarnings } from './stops.ts';
 import { joined, slicesOf } from '../pages.ts';
 
@@ -246,7 +246,12 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   }
   const isTyped = request.isTyped === true && request.rollback === 'none';
   checkHomes({ view, now }, service, changed, isTyped);
-  const held = withHold(view, service, withHistory(service, changed, view, now), now);
+  const held = withHold(
+    view,
+    service,
+    promotingReturn(service, withHistory(service, changed, view, now)),
+    now,
+  );
   return {
     service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
     warnings: [...warnings, ...stopWarnings(changed)],

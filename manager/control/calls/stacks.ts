@@ -95,7 +95,7 @@ export class StackCalls {
       if (isDrivenByClient(releases[0], tx.now)) {
         throw stackChanged(name);
       }
-      cancelRollout(tx, name, author);
+      cancelRollout(tx, name, `the removal of the stack by ${author || 'somebody'}`);
       if (!isUnderWay) {
         for (const { id } of releases) {
           removeData(tx, CONFIGS, id);

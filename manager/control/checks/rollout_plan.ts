@@ -18,7 +18,7 @@ export function validateRollout({ stack, release, wish }: SubmitRolloutRequest):
   if (stack === '') {
     throw invalid('a rollout needs the name of a stack');
   }
-  const { watched: _watched, rollsBackOnFailure: _flag, ...changes } = wish;
+  const { watched: _watched, rollsBackOnFailure: _flag, isRollback: _isRollback, ...changes } = wish;
   if (release === undefined && Object.values(changes).some(({ length }) => length > 0)) {
     throw invalid('a rollout that changes something needs a release');
   }

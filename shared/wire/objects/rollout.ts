@@ -58,6 +58,7 @@ export function encodeWish(wish: RolloutWish): Encoded<RolloutWish__Output> {
     removedLast: wish.removedLast,
     prunedNetworks: wish.prunedNetworks,
     rollsBackOnFailure: wish.rollsBackOnFailure,
+    isRollback: wish.isRollback,
   };
 }
 
@@ -78,6 +79,7 @@ export function decodeWish(wire: RolloutWish__Output): RolloutWish {
     removedLast: wire.removedLast,
     prunedNetworks: wire.prunedNetworks,
     rollsBackOnFailure: wire.rollsBackOnFailure,
+    isRollback: wire.isRollback,
   };
 }
 

@@ -608,6 +608,7 @@ const wishFields = {
   removedLast: texts,
   prunedNetworks: texts,
   rollsBackOnFailure: fc.boolean(),
+  isRollback: fc.boolean(),
 };
 export const rolloutWish = record<RolloutWish>(wishFields);
 const plan = record<RolloutPlan>({

@@ -16,6 +16,7 @@ export interface RolloutWish {
   'removedLast'?: (string)[];
   'prunedNetworks'?: (string)[];
   'rollsBackOnFailure'?: (boolean);
+  'isRollback'?: (boolean);
 }
 
 export interface RolloutWish__Output {
@@ -29,4 +30,5 @@ export interface RolloutWish__Output {
   'removedLast': (string)[];
   'prunedNetworks': (string)[];
   'rollsBackOnFailure': (boolean);
+  'isRollback': (boolean);
 }
