@@ -36,7 +36,7 @@ export interface NodeBackupsDependencies {
   readonly random: Random;
   readonly runtime: ContainerRuntime;
   readonly volumes: LocalVolumes;
-  readonly marks: Pick<DataMarks, 'check'>;
+  readonly marks: Pick<DataMarks, 'check' | 'noteArrival'>;
   readonly images: LocalImageStore;
 }
 
@@ -127,6 +127,9 @@ export class NodeBackups {
           fetches,
           work,
         );
+        for (const { name } of fetches.filter((one) => isFolder(one.name))) {
+          await this.dependencies.marks.noteArrival(name);
+        }
         this.permits.remember(operation, fetches, aside);
         return aside;
       } finally {

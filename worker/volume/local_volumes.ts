@@ -67,6 +67,7 @@ export class LocalVolumes {
   private readonly projects = new WorkQueue();
   private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
   private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
+  private afterInstall: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
   constructor(dependencies: LocalVolumesDependencies, options: { readonly root: string }) {
     this.clock = dependencies.clock;
@@ -187,6 +188,11 @@ export class LocalVolumes {
     this.afterRemoval = work;
   }
 
+  /** Names the work that follows each install, before anybody hears that it is done. */
+  onInstalled(work: (volume: LocalVolume) => Promise<void>): void {
+    this.afterInstall = work;
+  }
+
   /** @throws SkeinError `volume-not-found`, `volume-in-use` */
   remove(name: string): Promise<void> {
     return this.definitions.run(name, async () => {
@@ -235,6 +241,8 @@ export class LocalVolumes {
         this.changed();
       }
       await syncDirectory(this.directory);
+      const installed = await this.fromDisk(name);
+      await (installed && this.afterInstall(installed));
       return (await this.records.get(aside)) === undefined ? '' : aside;
     });
   }

@@ -17,6 +17,7 @@ export interface Files {
 export class DataDisk {
   /** The node's own notes. They are on the system's disk. */
   readonly noteFile = new Map<string, DataNote>();
+  readonly arrivals = new Map<string, string>();
   readonly mounted = new Map<string, Files>();
   /** What is written to the bare mount point while the disk is missing. The disk hides it again. */
   private readonly bare = new Map<string, Files>();

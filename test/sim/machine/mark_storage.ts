@@ -21,6 +21,7 @@ export class SimMarkStorage implements MarkStorage {
     return {
       note: isFolder(name) ? last : noteOfVolume(files, last),
       place: files && `${files.inode}`,
+      arrival: this.disk.arrivals.get(name),
     };
   }
 
@@ -34,6 +35,14 @@ export class SimMarkStorage implements MarkStorage {
       files.note = note;
     }
     this.disk.noteFile.set(name, note);
+  }
+
+  async writeArrival(name: string, place: string | undefined): Promise<void> {
+    if (place === undefined) {
+      this.disk.arrivals.delete(name);
+    } else {
+      this.disk.arrivals.set(name, place);
+    }
   }
 
   async keep(name: string): Promise<void> {

@@ -57,13 +57,14 @@ export class Volumes implements VolumeSource {
   /** For a move or a restore. */
   install(name: string, rows: readonly number[], arrivedBy: string): Files {
     const files = Object.assign(this.machine.data.install(name, rows), { arrivedBy });
+    this.machine.data.arrivals.set(name, `${files.inode}`);
     this.changed();
     return files;
   }
 
   /** Like `volume rm`. @returns false if it is refused */
   remove(name: string): boolean {
-    const { visible, noteFile } = this.machine.data;
+    const { visible, noteFile, arrivals } = this.machine.data;
     const files = visible.get(name);
     if (files === undefined || isFolder(name) || this.usersOf(name).some(hasMounts)) {
       return false;
@@ -72,6 +73,9 @@ export class Volumes implements VolumeSource {
     const last = noteFile.get(name);
     if (files.note !== undefined && !(last && hides(files.note, last))) {
       noteFile.set(name, { ...files.note, isRemoved: true });
+    }
+    if (files.arrivedBy !== undefined) {
+      arrivals.delete(name);
     }
     this.changed();
     return true;

@@ -22,6 +22,8 @@ export interface DataSight {
   readonly note: DataNote | undefined;
   /** See `DataNote`. Undefined if the volume or folder does not exist. */
   readonly place: string | undefined;
+  /** The place of the files that a move or a restore has brought last. They get their mark only later. */
+  readonly arrival: string | undefined;
 }
 
 export interface MarkStorage {
@@ -31,6 +33,8 @@ export interface MarkStorage {
   isEmpty(name: string): Promise<boolean>;
   /** Resolves when the note is on the disk. */
   write(name: string, note: DataNote): Promise<void>;
+  /** @param place undefined: forget it */
+  writeArrival(name: string, place: string | undefined): Promise<void>;
   /** Notes that a service writes this volume, so that no prune deletes it. */
   keep(name: string): Promise<void>;
 }

@@ -178,6 +178,46 @@ describe('a volume', () => {
   });
 });
 
+describe('data that has arrived, and has no mark yet', () => {
+  async function moveHere(): Promise<void> {
+    await volumes.stage('move', { name: 'data', labels: {}, options: {}, createdAt: 0 });
+    await volumes.install('move', 'data');
+  }
+
+  it('is not taken for a volume of its name that was made while its disk is away', async () => {
+    await moveHere();
+    const mount = unmount(join(root, 'volumes'));
+    boot();
+    await create();
+    await marks.obey({ action: 'stamp', name: 'data', mark: mark() });
+    expect([await marks.check(expected('data', 'unmarked')), await states()]).toEqual(['missing', []]);
+    mount();
+    boot();
+    expect(await marks.check(expected('data', 'unmarked'))).toBeUndefined();
+  });
+
+  it('is forgotten when a person removes it', async () => {
+    await moveHere();
+    await volumes.remove('data');
+    await create();
+    expect(await marks.check(expected('data', 'unmarked'))).toBeUndefined();
+  });
+
+  it('is not taken for the bare mount point of its folder, until the data begins anew there', async () => {
+    const folder = join(root, 'srv');
+    mkdirSync(folder);
+    await marks.noteArrival(folder);
+    expect(await marks.check(expected(folder, 'unmarked'))).toBeUndefined();
+    unmount(folder);
+    boot();
+    expect(await marks.check(expected(folder, 'unmarked'))).toBe('missing');
+    writeFileSync(join(folder, 'rows'), '1');
+    expect(await marks.check(expected(folder, 'unmarked'))).toBe('other');
+    await start(expected(folder, 'any', mark(2)));
+    expect(await marks.check(expected(folder, 'unmarked', mark(3)))).toBeUndefined();
+  });
+});
+
 describe('a bound folder', () => {
   let folder: string;
   beforeEach(async () => {

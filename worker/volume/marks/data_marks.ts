@@ -18,7 +18,7 @@ import {
 } from '../../../shared/model/volumes/mark.ts';
 import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
 import type { DataNote, DataSight, MarkStorage } from './api.ts';
-import { hasChangedPlace, nextNote, troubleOf, troubleText } from './judge.ts';
+import { hasChangedPlace, isBesideArrival, nextNote, troubleOf, troubleText } from './judge.ts';
 import type { DataUser } from './kept.ts';
 
 /** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
@@ -118,6 +118,12 @@ export class DataMarks implements Startable {
     }
   }
 
+  /** Call it when a restore has brought a folder. No other files can then get the mark of the new generation. */
+  async noteArrival(name: string): Promise<void> {
+    const { storage } = this.dependencies;
+    await storage.writeArrival(name, (await storage.look(name)).place);
+  }
+
   /** It never fails, because the leader repeats an order. */
   async obey({ action, name, mark }: MarkOrder): Promise<void> {
     try {
@@ -205,6 +211,9 @@ export class DataMarks implements Startable {
       if (trouble === undefined && sight.place !== undefined && !same(sight.note, note)) {
         await this.write(name, note);
         this.stamped.set(name, mark);
+        if (isBesideArrival(sight)) {
+          await this.dependencies.storage.writeArrival(name, undefined);
+        }
       }
       return trouble;
     });

@@ -11,22 +11,37 @@ import { hasEntries, storageAt } from '../folder_facts.ts';
 import type { LocalVolumes } from '../local_volumes.ts';
 import type { DataNote, DataSight, MarkStorage } from './api.ts';
 import { NoteFile } from './note_file.ts';
+import { readNote } from './read_note.ts';
 import { allNotes, hides, noteOfVolume } from './volume_notes.ts';
 
 export class DiskMarkStorage implements MarkStorage {
   private readonly volumes: LocalVolumes;
-  private readonly file: NoteFile;
+  private readonly file: NoteFile<DataNote>;
+  private readonly arrivals: NoteFile<string>;
 
   constructor(
     dependencies: { readonly log: Logger; readonly volumes: LocalVolumes },
     options: { readonly root: string },
   ) {
     this.volumes = dependencies.volumes;
-    this.file = new NoteFile(dependencies, { path: join(options.root, 'data-marks.json') });
-    this.volumes.onRemoved(async ({ name, note }) => {
+    this.file = new NoteFile(dependencies, {
+      path: join(options.root, 'data-marks.json'),
+      read: readNote,
+      kindOf: (name, note) => (note.isRemoved ? 'removed' : kindOfData(name)),
+    });
+    this.arrivals = new NoteFile(dependencies, {
+      path: join(options.root, 'data-arrivals.json'),
+      read: (value) => (typeof value === 'string' ? value : undefined),
+      kindOf: kindOfData,
+    });
+    this.volumes.onInstalled(async (volume) => this.writeArrival(volume.name, await placeOfVolume(volume)));
+    this.volumes.onRemoved(async ({ name, note, arrivedBy }) => {
       const last = (await this.file.all()).get(name);
       if (note !== undefined && !(last && hides(note, last))) {
         await this.file.put(name, { ...note, isRemoved: true });
+      }
+      if (arrivedBy !== undefined) {
+        await this.writeArrival(name, undefined);
       }
     });
   }
@@ -39,15 +54,15 @@ export class DiskMarkStorage implements MarkStorage {
   }
 
   async look(name: string): Promise<DataSight> {
+    const arrival = (await this.arrivals.all()).get(name);
     if (isFolder(name)) {
-      return { note: (await this.file.all()).get(name), place: await placeOf(name) };
+      return { note: (await this.file.all()).get(name), place: await placeOf(name), arrival };
     }
     const volume = await this.volumes.find(name);
-    const place = volume && (await placeOf(volume.mountpoint));
-    // The files of a volume with a file system are only there while it is mounted.
     return {
       note: noteOfVolume(volume, (await this.file.all()).get(name)),
-      place: place !== undefined && hasFileSystem(volume) ? '' : place,
+      place: volume && (await placeOfVolume(volume)),
+      arrival,
     };
   }
 
@@ -66,6 +81,10 @@ export class DiskMarkStorage implements MarkStorage {
     } else if (!isFolder(name) || note.isLeft || (await storageAt(name)) === 'local') {
       await this.file.put(name, note);
     }
+  }
+
+  writeArrival(name: string, place: string | undefined): Promise<void> {
+    return this.arrivals.put(name, place);
   }
 
   async keep(name: string): Promise<void> {
@@ -98,6 +117,16 @@ async function placeOf(path: string): Promise<string | undefined> {
     }
     throw error;
   }
+}
+
+/** The files of a volume with a file system are only there while it is mounted. */
+async function placeOfVolume(volume: LocalVolume): Promise<string | undefined> {
+  const place = await placeOf(volume.mountpoint);
+  return place !== undefined && hasFileSystem(volume) ? '' : place;
+}
+
+function kindOfData(name: string): string {
+  return isFolder(name) ? 'folder' : 'volume';
 }
 
 function hasFileSystem(volume: LocalVolume | undefined): boolean {

@@ -43,6 +43,9 @@ export function troubleOf(
   }
   // A volume that has arrived has no note. One with a note is on a disk that hides it.
   if (accepts === 'unmarked' && (note === undefined || isFolder(name))) {
+    if (isBesideArrival(sight)) {
+      return isEmpty ? 'missing' : 'other';
+    }
     return isEarlierMark(mark, note?.mark) ? 'other' : undefined;
   }
   if (note === undefined && isFolder(name)) {
@@ -63,6 +66,11 @@ export function nextNote({ note }: DataSight, mark: DataMark, place: string): Da
 /** True unless the note is of this very folder. */
 export function hasChangedPlace({ note, place }: DataSight): boolean {
   return note?.place !== place;
+}
+
+/** True if a move or a restore has brought other files than those that the node sees now. */
+export function isBesideArrival({ arrival, place }: DataSight): boolean {
+  return arrival !== undefined && arrival !== place;
 }
 
 export function troubleText(name: string, trouble: DataTrouble): string {
