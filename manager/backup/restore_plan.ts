@@ -17,7 +17,7 @@ import { isNodeAway } from '../homes/absent_nodes.ts';
 import { localHomes, mountOf } from './status/backups.ts';
 import { isSingle } from '../homes/claims.ts';
 import { lastBackupOf } from '../homes/last_backup.ts';
-import { lineageOf } from '../homes/marks.ts';
+import { type HomeWriter, lineageOf } from '../homes/marks.ts';
 import { constraintProblem } from '../data_moves/plan/move_plan.ts';
 import { hasRunningMove } from '../operations/move_records.ts';
 import { changeHome } from '../homes/change_home.ts';
@@ -35,7 +35,6 @@ import {
 import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../advice/words/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
-import type { HomeWriter } from '../homes/settle.ts';
 import type { ReadView } from '../store/api.ts';
 import { obstacleOn } from './backup_plan.ts';
 import { groupHomes } from './groups.ts';

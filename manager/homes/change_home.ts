@@ -1,7 +1,7 @@
 // Gives data a new home, in the transaction that ends a move or a restore.
 import type { Id } from '../../shared/model/meta.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
-import { issueMark, leftBehind, type MarkWriter, managersKnowMarks } from './marks.ts';
+import { issueMark, leftBehind, type HomeWriter, managersKnowMarks } from './marks.ts';
 import { copyOn, putCopy } from './records.ts';
 import type { Site } from './whereabouts.ts';
 
@@ -10,7 +10,7 @@ import type { Site } from './whereabouts.ts';
  * @param fromNodeId the home until now: the same node after a restore in place, and empty if there was none
  */
 export function changeHome(
-  { tx, places }: MarkWriter,
+  { tx, places }: HomeWriter,
   name: string,
   fromNodeId: Id,
   { nodeId, hostname }: Site,

@@ -10,10 +10,10 @@ import {
 } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, markOf, waitsForData } from '../../shared/model/volumes/volume.ts';
 import { learnMark } from './learn_marks.ts';
-import { confirmed, expectedOf, managersKnowMarks, withMark } from './marks.ts';
+import { confirmed, expectedOf, type HomeWriter, managersKnowMarks, withMark } from './marks.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, putCopy, usersOn } from './records.ts';
 import { recordsOn } from './release.ts';
-import { type HomeWriter, settleLate } from './settle.ts';
+import { settleLate } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 const TROUBLE_OF_STATE: Partial<Record<NodeMark['state'], DataTrouble>> = {

@@ -31,10 +31,10 @@ import {
   usersOn,
 } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
-import { adoptRunning, type HomeWriter, isAstray, weightWithHomes } from './settle.ts';
+import { adoptRunning, isAstray, weightWithHomes } from './settle.ts';
 import { isLostNode } from './absent_nodes.ts';
 import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
-import { expectsOtherData, leftBehind } from './marks.ts';
+import { expectsOtherData, type HomeWriter, leftBehind } from './marks.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 /** After this time, a node has reported the empty volume that a rejected task may have made. */

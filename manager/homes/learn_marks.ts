@@ -5,10 +5,9 @@ import { isTerminal } from '../../shared/model/task.ts';
 import { isEarlierMark, isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { WriteTransaction } from '../store/api.ts';
-import { confirmed, leftBehind } from './marks.ts';
+import { confirmed, type HomeWriter, leftBehind } from './marks.ts';
 import { stopUsers } from './release.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, isOnNode, putCopy } from './records.ts';
-import type { HomeWriter } from './settle.ts';
 import { siteOf } from './whereabouts.ts';
 
 export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {

@@ -20,7 +20,7 @@ const ID_LENGTH = 24;
 /** Workers find a restored manager within seconds. One that needs longer counts as lost. */
 const RESTORE_WAIT_MS = 30_000;
 
-export interface MarkWriter {
+export interface HomeWriter {
   readonly tx: WriteTransaction;
   readonly places: VolumePlaces;
 }
@@ -36,7 +36,7 @@ export function managersKnowMarks(view: ReadView): boolean {
  * @param earlier marks of the same data, the best first. Without any, the data gets a new id
  */
 export function issueMark(
-  { tx, places }: MarkWriter,
+  { tx, places }: HomeWriter,
   name: string,
   nodeId: Id,
   earlier: readonly (DataMark | undefined)[],
@@ -54,7 +54,7 @@ export function issueMark(
 }
 
 /** Gives a home from before marks the one that its node has, or a new one. */
-export function withMark({ tx, places }: MarkWriter, name: string, home: Copy): Copy {
+export function withMark({ tx, places }: HomeWriter, name: string, home: Copy): Copy {
   if (markOf(home) !== undefined || !managersKnowMarks(tx)) {
     return home;
   }
@@ -65,7 +65,7 @@ export function withMark({ tx, places }: MarkWriter, name: string, home: Copy): 
 }
 
 /** The copy with the mark of the generation that this task begins on it. It continues what the service has written. */
-export function withNextMark({ tx, places }: MarkWriter, name: string, copy: Copy, task: Task): Copy {
+export function withNextMark({ tx, places }: HomeWriter, name: string, copy: Copy, task: Task): Copy {
   if (!managersKnowMarks(tx)) {
     return copy;
   }
@@ -112,7 +112,7 @@ export function lineageOf(copy: Copy): readonly DataMark[] {
 }
 
 /** Newest first. A home that was released while its data was missing has no record any more. `volume rm` ends an id. */
-function marksOfEarlierTasks({ tx, places }: MarkWriter, name: string, task: Task): readonly DataMark[] {
+function marksOfEarlierTasks({ tx, places }: HomeWriter, name: string, task: Task): readonly DataMark[] {
   const removed = Array.from(places.marks.nodesWith(name), (nodeId) => places.marks.get(nodeId, name))
     .filter((told) => told?.state === 'removed')
     .map((told) => told?.mark.id);
@@ -124,7 +124,7 @@ function marksOfEarlierTasks({ tx, places }: MarkWriter, name: string, task: Tas
 }
 
 /** The mark that the node has reported, unless it is left or a later one is known. Data that is found keeps it. */
-export function foundMark({ tx, places }: MarkWriter, name: string, nodeId: Id): DataMark | undefined {
+export function foundMark({ tx, places }: HomeWriter, name: string, nodeId: Id): DataMark | undefined {
   const told = places.marks.get(nodeId, name);
   const known = [
     ...copiesOf(tx, name).map(markOf),

@@ -5,7 +5,7 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { type Copy, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { homeClaims } from './claims.ts';
-import { leftBehind, type MarkWriter, managersKnowMarks } from './marks.ts';
+import { leftBehind, type HomeWriter, managersKnowMarks } from './marks.ts';
 import { unsettledMoves } from '../operations/move_records.ts';
 import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
 import { outlivesNode } from './spares.ts';
@@ -26,7 +26,7 @@ export function releaseHome(tx: WriteTransaction, name: string, copy: Copy): voi
 }
 
 /** For a node that a person removes. A home with a backup or a copy stays, so that its tasks wait for that. */
-export function releaseNode({ tx, places }: MarkWriter, nodeId: Id): void {
+export function releaseNode({ tx, places }: HomeWriter, nodeId: Id): void {
   const ending = recordsOn(tx, nodeId).filter((record) => !outlivesNode({ view: tx, places }, record));
   for (const { spec, copy } of ending) {
     if (copy.state === 'home' && copy.storage === 'local') {
@@ -90,7 +90,7 @@ export function removedVolumes(
     .filter((name) => !arriving.includes(name) && !usersOn(view, name, nodeId).some(mayMake));
 }
 
-export function forgetRemoved({ tx, places }: MarkWriter, nodeId: Id, removed?: readonly string[]): void {
+export function forgetRemoved({ tx, places }: HomeWriter, nodeId: Id, removed?: readonly string[]): void {
   for (const name of removedVolumes({ view: tx, places }, nodeId, removed)) {
     forgetCopy(tx, name, nodeId);
   }

@@ -6,10 +6,17 @@ import type { ExpectedData } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
-import type { VolumePlaces } from '../store/volume_places.ts';
 import { taskWeight } from '../store/commit/weight.ts';
 import { claimsOf, homeClaims, isScalingDown } from './claims.ts';
-import { confirmed, expectedAt, foundMark, leftBehind, withMark, withNextMark } from './marks.ts';
+import {
+  confirmed,
+  expectedAt,
+  foundMark,
+  type HomeWriter,
+  leftBehind,
+  withMark,
+  withNextMark,
+} from './marks.ts';
 import { destinationOf, isSomewhere } from './destination.ts';
 import {
   bindingCopies,
@@ -30,11 +37,6 @@ const SAME_DEPLOY_MS = 60_000;
 const MAX_REMEMBERED_WRITERS = 100;
 /** Bytes of a record without its lists. Generous on purpose. */
 const RECORD_BYTES = 1_024;
-
-export interface HomeWriter {
-  readonly tx: WriteTransaction;
-  readonly places: VolumePlaces;
-}
 
 /** Estimated bytes of the task and of the records that it may change. */
 export function weightWithHomes(view: ReadView, task: Task): number {
