@@ -3,10 +3,10 @@
 import { expect, it } from 'vitest';
 import { operationsIn } from '../../../manager/operations/records.ts';
 import { clusterOf } from '../../../manager/store/the_cluster.ts';
-import { DataScene, NAMES } from './data_scene.ts';
+import { DatabaseScene, NAMES } from './database_scene.ts';
 
 it('a backup has one result, and the repository one backup, wherever its leader dies', async () => {
-  const scene = new DataScene();
+  const scene = new DatabaseScene();
   const { backups } = scene.day;
   await scene.play(async () => {
     const check = async () => {
@@ -27,7 +27,7 @@ it('a backup has one result, and the repository one backup, wherever its leader 
 });
 
 it('a restore commits each group once, wherever its leader dies, and rows that come later stay', async () => {
-  const scene = new DataScene();
+  const scene = new DatabaseScene();
   const { ledger, day, simulation } = scene;
   const workers = () => simulation.fleet.hosts.filter(({ role }) => role === 'worker');
   await scene.play(async () => {

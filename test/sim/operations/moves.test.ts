@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import { operationsIn } from '../../../manager/operations/records.ts';
 import { isSettled, phaseOf } from '../../../shared/model/operation.ts';
-import { DataScene } from './data_scene.ts';
+import { DatabaseScene } from './database_scene.ts';
 
 const SETTLE_MS = 120_000;
 
 it('a move has one result and its data is whole, wherever its leader dies', async () => {
-  const scene = new DataScene();
+  const scene = new DatabaseScene();
   const { ledger, terminal, day } = scene;
   const { fleet } = scene.simulation;
   const account = ledger.of('rows');

@@ -15,7 +15,7 @@ const LEADER_DIES = { kind: 'leader-dies', at: 0, forMs: 2_000, who: 0, other: 0
 const HISTORY_MS = 1_800_000;
 const SETTLE_MS = 60_000;
 
-export class DataScene {
+export class DatabaseScene {
   readonly simulation: Simulation = new Simulation({
     seed: 2,
     life: true,
