@@ -34,6 +34,8 @@ export interface Plan extends Remarks {
   readonly removedFirst: readonly Service[];
   /** These stay if the deploy fails. */
   readonly removedLast: readonly Service[];
+  /** These are not in the file, and run on. */
+  readonly orphans: readonly Service[];
   readonly networks: readonly NetworkSpec[];
   /** These have the name or a subnet of a new one. The services on them are replaced. */
   readonly displacedNetworks: readonly PresentNetwork[];
@@ -62,7 +64,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
   const present = namedServices(cluster);
   const networks = planNetworks(wanted, cluster);
   const { steps, ...ofSteps } = planSteps(wanted, cluster, present, networks.displaced, options);
-  const { removedFirst, removedLast, left, ...ofOthers } = planOthers(
+  const { removedFirst, removedLast, orphans, left, ...ofOthers } = planOthers(
     steps,
     present,
     networks.displaced,
@@ -93,6 +95,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     steps,
     removedFirst,
     removedLast,
+    orphans,
     networks: networks.created,
     displacedNetworks: networks.displaced,
     prunedNetworks: unused.filter((network) => !networks.displaced.includes(network)),
@@ -168,7 +171,7 @@ function planOthers(
   present: readonly Service[],
   displaced: readonly PresentNetwork[],
   { prune, spared, rollbackTo }: PlanOptions,
-): Remarks & Pick<Plan, 'removedFirst' | 'removedLast'> & { readonly left: readonly Service[] } {
+): Remarks & Pick<Plan, 'removedFirst' | 'removedLast' | 'orphans'> & { readonly left: readonly Service[] } {
   const names = new Set(steps.map(({ spec }) => spec.Name));
   const others = present.filter(({ Spec }) => !names.has(Spec.Name));
   const isEvicted = ({ Spec }: Service) => networkAmong(displaced, Spec) !== undefined;
@@ -186,6 +189,7 @@ function planOthers(
   return {
     removedFirst: removed.filter(goesFirst),
     removedLast: removed.filter((service) => !goesFirst(service)),
+    orphans: prune ? [] : orphans,
     left,
     warnings: (prune ? [] : orphans).map(
       ({ Spec }) => `${Spec.Name} is not in the file and runs on: --prune removes it`,

@@ -1,5 +1,7 @@
 // Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
+import { SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
+import { labelFlag } from '../../../shared/task_data.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import { atNewestVersion } from '../../client/out_of_sequence.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
@@ -152,17 +154,19 @@ function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: strin
 
 /**
  * A service that is created again, or under a new name, gets its homes only when the old one is gone. So its constraints
- * are tried on the old one.
+ * are tried on the old one. That also holds if the old one runs on, because the leader would take the two for a cluster.
  * @throws ApiError if they exclude a home
  */
 async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<void> {
-  const { Placement } = step.spec.TaskTemplate;
+  const { Placement, ContainerSpec } = step.spec.TaskTemplate;
   if (!Placement?.Constraints?.length) {
     return;
   }
   const replaced = changesMode(step) && step.stored !== undefined ? [step.stored] : [];
   const sources = new Set(dataMounts(step.spec).map(({ Source }) => Source));
-  for (const old of [...replaced, ...predecessorsOf([step], [...plan.removedFirst, ...plan.removedLast])]) {
+  const isMember = labelFlag(SHARED_WRITES_LABEL, step.spec.Labels, ContainerSpec.Labels) === true;
+  const others = [...plan.removedFirst, ...plan.removedLast, ...(isMember ? [] : plan.orphans)];
+  for (const old of [...replaced, ...predecessorsOf([step], others)]) {
     const { TaskTemplate: task } = old.Spec;
     const Mounts = dataMounts(old.Spec).filter(({ Source }) => sources.has(Source));
     const TaskTemplate = { ...task, Placement, ContainerSpec: { ...task.ContainerSpec, Mounts } };
