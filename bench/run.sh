@@ -8,7 +8,7 @@ shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
 case $name in build | containers | converge | net | pull | stack | stack_change) ./deploy/dockerd.sh ;; esac
-[ "$name" != build ] || ./deploy/docker-tools.sh
+case $name in build | stack_change) ./deploy/docker-tools.sh ;; esac
 [ "$name" != https ] || ./deploy/conda-tool.sh traefik-3 traefik=3 || { echo "bench: Traefik needs micromamba" >&2; exit 1; }
 tools=
 case $name in

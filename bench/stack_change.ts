@@ -14,8 +14,10 @@ import { HOSTS, ThreeManagers } from './support/three_managers.ts';
 const LIMIT_MS = 300_000;
 /** `deploy/prepare.sh --test` installs these. */
 const DOCKER = '/var/cache/skein-test/docker-29/bin/docker';
-const COMPOSE = '/var/cache/skein-test/compose-5/bin/docker-compose';
-const BUILDX_FOLDER = '/var/cache/skein-test/buildx/bin';
+/** Debian 13's. Compose 5 builds only with a buildx that names its version, which conda-forge's does not. */
+const COMPOSE = '/var/cache/skein-test/trixie/cli-plugins/docker-compose';
+/** Compose replaces all replicas together, and does not watch them afterwards. */
+const AT_ONCE = { services: { web: { deploy: { update_config: { parallelism: 0, monitor: '1ms' } } } } };
 const PAGE = ['wget', '-qO-', 'http://127.0.0.1/line.txt'];
 
 interface Way {
@@ -36,14 +38,13 @@ async function writeProject(folder: string): Promise<void> {
   await mkdir(`${folder}/site`);
   await writeFile(`${folder}/site/compose.yaml`, JSON.stringify({ services: { web } }));
   await writeFile(`${folder}/site/Dockerfile`, `FROM ${IMAGE}\nCOPY line.txt /www/\n`);
-  await writeFile(`${folder}/config.json`, JSON.stringify({ cliPluginsExtraDirs: [BUILDX_FOLDER] }));
+  await writeFile(`${folder}/site/at_once.yaml`, JSON.stringify(AT_ONCE));
 }
 
 function call(folder: string, engine: Engine, program: string, args: readonly string[]): Promise<string> {
   const env = {
     PATH: process.env['PATH'],
     HOME: folder,
-    DOCKER_CONFIG: folder,
     DOCKER_HOST: `unix://${engine.socket}`,
   };
   return run(program, args, { cwd: `${folder}/site`, env, timeout: LIMIT_MS });
@@ -70,10 +71,10 @@ async function changeMs(folder: string, way: Way, line: string): Promise<number>
 async function measure(folder: string, ways: readonly Way[], rounds: number) {
   const results = [];
   for (const way of ways) {
-    await changeMs(folder, way, 'the first deploy does not count');
+    await changeMs(folder, way, `the first deploy does not count: ${way.title}`);
     const samples = [];
     for (let round = 1; round <= rounds; round += 1) {
-      samples.push(await changeMs(folder, way, `change ${round}`));
+      samples.push(await changeMs(folder, way, `change ${round} by ${way.title}`));
     }
     results.push({ command: way.title, milliseconds: median(samples), samples });
   }
@@ -91,12 +92,19 @@ async function main(): Promise<void> {
   const dockerd = new Dockerd(labOptions().name);
   const version = await dockerdVersion();
   const folder = await mkdtemp(`${tmpdir()}/skein-bench-`);
+  const hosts = [cluster.engine('h1'), cluster.engine('h2'), cluster.engine('h3')] as const;
   const ways: readonly Way[] = [
     {
       title: 'skein stack deploy',
       program: `${PROJECT}/bin/skein`,
       args: ['stack', 'deploy', 'site'],
-      engines: [cluster.engine('h1'), cluster.engine('h2'), cluster.engine('h3')],
+      engines: hosts,
+    },
+    {
+      title: 'skein stack deploy, all at once',
+      program: `${PROJECT}/bin/skein`,
+      args: ['stack', 'deploy', '-c', 'compose.yaml', '-c', 'at_once.yaml', 'site'],
+      engines: hosts,
     },
     {
       title: 'docker compose up --build --wait',
