@@ -129,6 +129,13 @@ it('admits to a cluster with marks only a manager that keeps them', async () => 
   expect(members()).toEqual([1, raftId]);
 });
 
+it('admits to a cluster with a stored stack no manager of 1.1.0', async () => {
+  const { store, join } = await joining();
+  const stack = { id: 'shop', meta: clusterObject().meta, operationId: '', removingAt: 0 };
+  await store.update((tx) => tx.create('stack', stack));
+  await expect(join('second', true, true)).rejects.toMatchObject({ code: 'earlier-release' });
+});
+
 it('admits to a cluster with homes only a manager that keeps them', async () => {
   const { store, join, members } = await joining();
   const spec = { name: 'rows', labels: {}, driver: 'local' };

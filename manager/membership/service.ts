@@ -11,7 +11,7 @@ import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { Store } from '../store/api.ts';
 import { hasCompactLog } from '../store/commit/siblings.ts';
-import { excludesEarlierManagers, hasMarks } from '../store/newer_state.ts';
+import { excludesEarlierManagers, featureSince120 } from '../store/newer_state.ts';
 import { earlierRelease, notAManager, notYourNode, outdatedJoin, unreachableMember } from './errors.ts';
 
 export interface MembershipServiceDependencies {
@@ -48,7 +48,7 @@ export class MembershipService implements RaftMembershipService {
     if (
       (!request.readsCompactLog && hasCompactLog(store.view)) ||
       (!request.keepsHomes && excludesEarlierManagers(store.view)) ||
-      (!request.keepsMarks && (hasMarks(store.view) || store.view.count('alerting') > 0))
+      (!request.keepsMarks && featureSince120(store.view) !== undefined)
     ) {
       throw earlierRelease(node);
     }

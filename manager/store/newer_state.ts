@@ -18,21 +18,25 @@ export function excludesEarlierManagers(view: ReadView): boolean {
   );
 }
 
-/** A manager before 1.2.0 would drop the marks of data from each record that it writes. */
-export function hasMarks(view: ReadView): boolean {
-  return [...view.all('volume')].some(({ copy }) => copy !== undefined && markOf(copy) !== undefined);
-}
-
-/** The newest feature that a further manager needs for this state. */
-export function neededFeature(view: ReadView): Feature | undefined {
+/** A manager before 1.2.0 cannot read these tables, and would drop the marks of data from each record that it writes. */
+export function featureSince120(view: ReadView): Feature | undefined {
   if (view.count('alerting') > 0) {
     return 'alerts';
   }
   if (view.count('operation') + view.count('stack') + view.count('release') > 0) {
     return 'operations';
   }
-  if (hasMarks(view)) {
-    return 'data-marks';
+  const hasMarks = [...view.all('volume')].some(
+    ({ copy }) => copy !== undefined && markOf(copy) !== undefined,
+  );
+  return hasMarks ? 'data-marks' : undefined;
+}
+
+/** The newest feature that a further manager needs for this state. */
+export function neededFeature(view: ReadView): Feature | undefined {
+  const newest = featureSince120(view);
+  if (newest !== undefined) {
+    return newest;
   }
   if (excludesEarlierManagers(view)) {
     return 'data-homes';

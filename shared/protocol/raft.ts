@@ -19,7 +19,7 @@ export interface RaftJoinRequest {
   readonly readsCompactLog: boolean;
   /** Set since 1.1.0. See `excludesEarlierManagers`. */
   readonly keepsHomes: boolean;
-  /** Set since 1.2.0. See `hasMarks`. */
+  /** Set since 1.2.0. See `featureSince120`. */
   readonly keepsMarks: boolean;
 }
 
