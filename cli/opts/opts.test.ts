@@ -152,7 +152,9 @@ describe('durations and sizes', () => {
   });
 
   it('refuses other words as a time', () => {
-    expect(() => parseTime('yesterday', 0)).toThrow(/is not a time/);
+    for (const text of ['yesterday', '15:20', '1w', '2027-13-45', '2027-02-30']) {
+      expect(() => parseTime(text, 0), text).toThrow(/is not a time/);
+    }
   });
 });
 
