@@ -18,8 +18,9 @@ export interface OutageMemory {
   write(outage: ToldOutage | undefined): Promise<void>;
 }
 
-/** Its number is 0, because only a leader can count. */
-export function outageReportOf(hostname: string, since: number): AlertReport {
+/** Its number is 0, because only a leader can count. @param silent the managers that do not answer this one */
+export function outageReportOf(hostname: string, since: number, silent: readonly string[] = []): AlertReport {
+  const missing = silent.map((one) => plain(one, MAX_HOSTNAME_CHARACTERS));
   const name = plain(hostname, MAX_HOSTNAME_CHARACTERS);
   const common = { isCritical: true, check: 'managers' };
   return {
@@ -31,7 +32,7 @@ export function outageReportOf(hostname: string, since: number): AlertReport {
     findings: [
       {
         ...common,
-        node: '',
+        node: missing.join(', '),
         problem: `Manager ${name} finds no leader: most managers are down, or it is cut off from them. Containers run on, but no task is replaced and no other alert is sent. Start the missing managers.`,
         commands: [START_DAEMON],
       },

@@ -46,6 +46,8 @@ export class OutageWatch implements Startable {
   /** When each channel may be tried next, monotonic. */
   private readonly retryAt = new Map<string, number>();
   private saving = Promise.resolve();
+  /** Host names of the managers that gave no answer when this one took its turn. */
+  private silent: readonly string[] = [];
   private timer: Timer | undefined;
   private unsubscribe = (): void => undefined;
 
@@ -133,16 +135,18 @@ export class OutageWatch implements Startable {
     const { clock, raft, probe } = this.dependencies;
     const { raftId, members } = raft.status();
     const limit = { clock, limitMs: PROBE_MS, signal: this.ending.signal };
+    const others = members.filter((member) => member.raftId !== raftId);
     const answers = await Promise.all(
-      members
-        .filter((member) => member.raftId !== raftId)
-        .map((member) =>
-          withTimeLimit(limit, (signal) => probe(member.address, member.nodeId, signal)).then(
-            (state) => ({ ...state, isBefore: member.raftId < raftId }),
-            () => undefined,
-          ),
+      others.map((member) =>
+        withTimeLimit(limit, (signal) => probe(member.address, member.nodeId, signal)).then(
+          (state) => ({ ...state, isBefore: member.raftId < raftId }),
+          () => undefined,
         ),
+      ),
     );
+    this.silent = others
+      .filter((_, at) => answers[at] === undefined)
+      .map(({ nodeId }) => this.nameOf(nodeId));
     const before = answers.filter((answer) => answer?.isBefore).length;
     return (
       lastedMs >= LASTING_MS + before * TURN_MS &&
@@ -155,7 +159,7 @@ export class OutageWatch implements Startable {
     const letter = {
       event: this.toldAt(channel.name) === undefined ? 'begin' : 'reminder',
       at: store.now(),
-      report: outageReportOf(this.hostname(), since),
+      report: outageReportOf(this.hostname(), since, this.silent),
       clusterId: clusterOf(store.view)?.id ?? '',
       serial: 0,
       missed: 0,
@@ -198,10 +202,12 @@ export class OutageWatch implements Startable {
   }
 
   private hostname(): string {
-    const { raft, store } = this.dependencies;
-    const { raftId, members } = raft.status();
-    const nodeId = members.find((member) => member.raftId === raftId)?.nodeId ?? '';
-    const node = store.view.get('node', nodeId);
+    const { raftId, members } = this.dependencies.raft.status();
+    return this.nameOf(members.find((member) => member.raftId === raftId)?.nodeId ?? '');
+  }
+
+  private nameOf(nodeId: string): string {
+    const node = this.dependencies.store.view.get('node', nodeId);
     return node === undefined ? nodeId : nameOf(node);
   }
 }
