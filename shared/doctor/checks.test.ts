@@ -10,6 +10,7 @@ import { DAY_MS, type Finding } from './finding.ts';
 import { checkClocks, checkPorts } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
 import { checkServices } from './service_checks.ts';
+import { checkFailedUpdates } from './stack_checks.ts';
 
 const GIB = 1024 ** 3;
 const WELL: NodeFacts = {
@@ -162,4 +163,18 @@ it.each([
   const web = service({ id: 'w', spec: serviceSpec({ labels, mode: { kind: 'replicated', replicas: 0 } }) });
   const failed = task({ id: 't', serviceId: 'j', status: { ...task({ id: 't' }).status, state: 'failed' } });
   expect(brief(checkServices([job, web], [failed], [], 0))).toBe(expected);
+});
+
+it.each([
+  ['by the managers is a warning', {}, [], 1],
+  ['by a person is none', { previousSpec: serviceSpec({}) }, [], 0],
+  ['after the last release is a warning', {}, [5], 1],
+  ['in a release is left to that', {}, [5, 20], 0],
+])('a rollback %s', (_, more, releasedAt, count) => {
+  const updateStatus = { state: 'rollback_completed', startedAt: 10, message: '' } as const;
+  const spec = serviceSpec({ labels: { 'com.docker.stack.namespace': 'shop' } });
+  const releases = releasedAt.map((updatedAt) => ({ stack: 'shop', state: 'failed', meta: { updatedAt } }));
+  expect(
+    checkFailedUpdates([service({ id: 'w', spec, updateStatus, ...more })], releases as never),
+  ).toHaveLength(count);
 });

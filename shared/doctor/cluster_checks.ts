@@ -20,7 +20,7 @@ import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import type { Release } from '../model/stack.ts';
-import { checkStacks } from './stack_checks.ts';
+import { checkFailedUpdates, checkStacks } from './stack_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../api/backups.ts';
 import { checkBackups } from './backup_checks.ts';
@@ -59,6 +59,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now, cluster.copies),
     ...cluster.services.flatMap(checkTraefik),
     ...checkStacks(cluster.releases ?? []),
+    ...checkFailedUpdates(cluster.services, cluster.releases ?? []),
     ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, now)),
   ];
 }

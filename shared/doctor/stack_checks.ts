@@ -1,4 +1,7 @@
-// Judges the releases of stacks. A failed one is a fault until a later one is good, or the stack is removed. Pure.
+// Judges the releases of stacks, and updates outside of them. A failed one is a fault until a later one is good, or the
+// stack or service is removed. Pure.
+import { STACK_LABEL } from '../model/dependency.ts';
+import type { Service } from '../model/service.ts';
 import type { Release } from '../model/stack.ts';
 import { shellWord } from '../text.ts';
 import type { Finding } from './finding.ts';
@@ -22,4 +25,30 @@ export function checkStacks(releases: readonly Release[]): readonly Finding[] {
       problem: `Release ${number} of ${stack}${author && ` by ${author}`} has failed${changes && ` (${changes})`}. Mend it and deploy again, or run \`skein stack rollback ${shellWord(stack)}\`.`,
       command: `skein stack ps --no-trunc ${shellWord(stack)}`,
     }));
+}
+
+/** The updates that the managers have rolled back. A release that was open then, or came later, speaks for its services. */
+export function checkFailedUpdates(
+  services: readonly Service[],
+  releases: readonly Release[],
+): readonly Finding[] {
+  const judgedUntil = new Map<string, number>();
+  for (const { stack, state, meta } of releases) {
+    const until = state === 'deploying' ? Infinity : meta.updatedAt;
+    judgedUntil.set(stack, Math.max(until, judgedUntil.get(stack) ?? 0));
+  }
+  // Only a rollback that a person has asked for leaves a previous spec.
+  const hasFailed = ({ spec, previousSpec, updateStatus }: Service) =>
+    updateStatus?.state === 'rollback_completed' &&
+    previousSpec === undefined &&
+    (updateStatus.startedAt ?? 0) > (judgedUntil.get(spec.labels[STACK_LABEL] ?? '') ?? 0);
+  return services.filter(hasFailed).map(({ spec: { name } }) => ({
+    severity: 'warning',
+    check: 'services',
+    node: '',
+    subject: { kind: 'service', name },
+    aspect: 'update',
+    problem: `The last update of ${name} has failed, and was rolled back. This warning ends with its next update.`,
+    command: `skein service ps --no-trunc ${shellWord(name)}`,
+  }));
 }
