@@ -43,8 +43,12 @@ export class Courier {
     }
   }
 
+  /** A restored cluster may be a drill, whose heartbeat would hide the death of the real one. */
   beat(): void {
     const { store, clock } = this.dependencies;
+    if (clusterOf(store.view)?.backups?.isPaused) {
+      return;
+    }
     for (const channel of channelsOf(store.view).filter(({ type }) => type === 'heartbeat')) {
       this.occupy(channel.name, async () => {
         const nextAt = clock.monotonic() + HEARTBEAT_MS;

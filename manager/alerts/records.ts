@@ -81,6 +81,18 @@ export function putWatch(tx: WriteTransaction, watch: Watch, notices: readonly N
   put(tx, WATCH_ID, { kind: 'watch', watch: { ...watch, lastSerial: watch.lastSerial + notices.length } });
 }
 
+/** The cluster has sent further messages since its state was saved. The time in seconds is above all their serials. */
+export function skipUsedSerials(tx: WriteTransaction): void {
+  if (hasChannels(tx)) {
+    const watch = watchOf(tx);
+    const lastSerial = Math.max(watch.lastSerial, Math.floor(tx.now / 1_000));
+    putWatch(tx, { ...watch, lastSerial });
+    for (const channel of channelsOf(tx)) {
+      putChannel(tx, { ...channel, delivered: lastSerial });
+    }
+  }
+}
+
 /** Stores how a try has ended. @param error empty if the channel has answered */
 export function noteTry(tx: WriteTransaction, tried: Channel, error: string, serial = 0): void {
   const channel = channelOf(tx, tried.name);

@@ -17,7 +17,7 @@ import { VolumePlaces } from '../store/volume_places.ts';
 import type { Letter, Send } from './channels/api.ts';
 import { titleOf } from './channels/words.ts';
 import { channelFailed } from './errors.ts';
-import { putWatch, watchOf } from './records.ts';
+import { putWatch, skipUsedSerials, watchOf } from './records.ts';
 import { outageReportOf } from './outage.ts';
 import { AlertCalls } from './service.ts';
 import { AlertWatcher } from './watcher.ts';
@@ -287,7 +287,7 @@ it('the begin and the end of an alert are on the timeline', async () => {
       ID: 'h2',
       Name: 'h2',
       Fault: false,
-      Text: 'is over its alert: node h2 is short of disk space',
+      Text: 'has its alert resolved: node h2 is short of disk space',
     },
   ]);
 });
@@ -315,4 +315,31 @@ it('wrong calls say what to do, and no answer has an address', async () => {
   await store.update((tx) => tx.create('node', node({ id: 'old', role: 'manager' })));
   await expect(add('mail')).rejects.toThrow('upgrade old first');
   expect(JSON.stringify(await calls.getStatus(CONTEXT))).not.toMatch(/sesame|a\.test/);
+});
+
+it('a restored cluster repeats no serial, and sends no heartbeat until its backups resume', async () => {
+  const { store, clock, world, add, pass, fill, got } = await scene('phone');
+  await pass(1_000);
+  const pause = (isPaused: boolean) =>
+    store.update((tx) => {
+      const target = { repository: '/r', environment: {}, sshKey: '', knownHosts: '', caCert: '' };
+      const settings = { target, passphrase: 'p', schedule: '0 3 * * *', keep: 1, maxPauseMs: 1 };
+      const outcome = { goodAt: 0, oldAt: 0, error: '' };
+      const backups = { settings, series: 's', isPaused, dueAt: 0, outcome, pruneError: '' };
+      for (const stored of [...tx.all('cluster')]) {
+        tx.update('cluster', { ...stored, backups });
+      }
+    });
+  await pause(true);
+  await store.update(skipUsedSerials);
+  const restoredAt = clock.now();
+  await add('pulse', 'heartbeat');
+  fill(0);
+  await pass(120);
+  const [, letter] = world.letters.find(([, one]) => one && titleOf(one) === FULL) ?? [];
+  expect(letter?.serial).toBeGreaterThan(restoredAt / 1_000 - 1);
+  expect([letter?.missed, got('pulse')]).toEqual([0, []]);
+  await pause(false);
+  await pass(10);
+  expect(got('pulse')).toHaveLength(1);
 });

@@ -8,6 +8,7 @@ import type { Node } from '../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
+import { skipUsedSerials } from '../alerts/records.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../control/calls/nodes.ts';
 import { tieOf } from '../homes/claims.ts';
 import { localHomes } from './status/backups.ts';
@@ -83,6 +84,7 @@ export async function replaceManagers(store: Store, node: Node, loss?: Loss): Pr
     isOnNode(task) && !isTerminal(task.desiredState) && tieOf(store.view, task)?.hasHome;
   await store.update((tx) => noteRestore(tx, node.id, loss === undefined ? [] : gone));
   await store.update((tx) => tx.create('node', node));
+  await store.update(skipUsedSerials);
   await doubtHomes(store);
   await forgetTypedConstraints(store);
   for (const { id } of gone) {

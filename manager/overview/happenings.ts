@@ -93,7 +93,7 @@ function alertTurn(
 ): readonly Happening[] {
   const { kind, name } = subject;
   const [object] = kind === 'node' || kind === 'service' ? view.byName(kind, name) : [];
-  const words = event === 'end' ? news(`is over its alert: ${title}`) : fault(`has an alert: ${title}`);
+  const words = event === 'end' ? news(`has its alert resolved: ${title}`) : fault(`has an alert: ${title}`);
   const about = {
     ID: object?.id ?? '',
     Name: name || 'the cluster',

@@ -135,6 +135,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
   'manager/backup': [
     'shared',
+    'manager/alerts/records.ts',
     'manager/channels',
     'manager/control',
     'manager/operations',
