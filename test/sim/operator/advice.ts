@@ -67,11 +67,17 @@ export async function followAdvice(
       }
       return;
     }
-    const known = accounts.filter((one) => !one.isStranger && !terminal.ledger.isUnmarkedStray(one));
-    if (isPatient && known.some((account) => canReturn(day, account))) {
+    if (isPatient && accounts.some((account) => isWorthWaiting(day, account))) {
       return day.bringAllBack();
     }
   }
+}
+
+/** Waiting does not help data that is in place and needs a person. */
+function isWorthWaiting(day: Day, account: Account): boolean {
+  const { ledger } = day.terminal;
+  const isStuck = ledger.needsPerson(account) && ledger.holderOf(account) !== undefined;
+  return !isStuck && !account.isStranger && canReturn(day, account);
 }
 
 function canReturn({ terminal, hosts }: Day, { name, files }: Account): boolean {

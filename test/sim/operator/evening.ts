@@ -73,10 +73,7 @@ function needlessWaits(
       const holder = ledger.holderOf(account);
       if (
         holder === undefined ||
-        account.isForked ||
-        account.hasRival ||
-        account.isStranger ||
-        ledger.isUnmarkedStray(account) ||
+        ledger.needsPerson(account) ||
         ledger.serversOf(account).length > 0 ||
         !allows(view, constraintsOf(service), siteOf(view, holder.nodeId))
       ) {

@@ -88,6 +88,11 @@ export class Ledger {
     return holder !== undefined && files?.arrivedBy !== undefined && note === undefined && !isRecorded;
   }
 
+  /** The records cannot know that this copy is the newest. So its task may wait for a person, also when it is in place. */
+  needsPerson(account: Account): boolean {
+    return account.isForked || account.hasRival || account.isStranger || this.isUnmarkedStray(account);
+  }
+
   /** An older state may give a node a task that was ended before it ever had one. That is a new server. */
   forgetEnded({ disowned }: Account): void {
     for (const id of disowned) {
