@@ -46,7 +46,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits an entry of an older term by counting',
     rules: ['commit-own-term'],
-    seed: 35,
+    seed: 38,
     breakIt: () =>
       afterStep((state) => {
         if (state.role === 'leader') {
@@ -145,7 +145,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes a snapshot that is older than its state',
     rules: ['commit-forward'],
-    seed: 431,
+    seed: 434,
     histories: { faultKinds: ['transfer', 'leader-cut'], machinesShare: 1 },
     breakIt: () =>
       beforeStep((state, message) => {
