@@ -62,6 +62,6 @@ function causeOfGap(step: Step): string | undefined {
     : 'it is updated stop-first. `order: start-first` under deploy.update_config avoids that';
 }
 
-function sharesWrites({ Labels, TaskTemplate }: ServiceSpec): boolean {
+export function sharesWrites({ Labels, TaskTemplate }: ServiceSpec): boolean {
   return [Labels, TaskTemplate.ContainerSpec.Labels].some((one) => one?.['skein.shared-writes'] === 'true');
 }

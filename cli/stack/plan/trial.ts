@@ -1,7 +1,5 @@
 // Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
-import { SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
-import { labelFlag } from '../../../shared/task_data.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import { atNewestVersion } from '../../client/out_of_sequence.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
@@ -22,6 +20,7 @@ import {
   withoutDomains,
   withoutDomainsOfOthers,
 } from './domains.ts';
+import { sharesWrites } from './gaps.ts';
 import { fixedPorts, portKey, predecessorsOf } from './order.ts';
 import type { Plan } from './plan.ts';
 import type { Step } from './step.ts';
@@ -158,14 +157,17 @@ function rivalProblems(rival: string, { spec }: Step, plan: Plan, refusal: strin
  * @throws ApiError if they exclude a home
  */
 async function tryInheritedHomes(api: Client, step: Step, plan: Plan): Promise<void> {
-  const { Placement, ContainerSpec } = step.spec.TaskTemplate;
+  const { Placement } = step.spec.TaskTemplate;
   if (!Placement?.Constraints?.length) {
     return;
   }
   const replaced = changesMode(step) && step.stored !== undefined ? [step.stored] : [];
   const sources = new Set(dataMounts(step.spec).map(({ Source }) => Source));
-  const isMember = labelFlag(SHARED_WRITES_LABEL, step.spec.Labels, ContainerSpec.Labels) === true;
-  const others = [...plan.removedFirst, ...plan.removedLast, ...(isMember ? [] : plan.orphans)];
+  const others = [
+    ...plan.removedFirst,
+    ...plan.removedLast,
+    ...(sharesWrites(step.spec) ? [] : plan.orphans),
+  ];
   for (const old of [...replaced, ...predecessorsOf([step], others)]) {
     const { TaskTemplate: task } = old.Spec;
     const Mounts = dataMounts(old.Spec).filter(({ Source }) => sources.has(Source));
