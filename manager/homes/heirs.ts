@@ -2,14 +2,12 @@
 // So a renamed service has the same guards as before, also while it waits for its first start.
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import { isJob } from '../../shared/model/job.ts';
-import type { Service, ServiceSpec } from '../../shared/model/service.ts';
+import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { type Copy, markOf, SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
-import type { ReadView, WriteTransaction } from '../store/api.ts';
-import { type Claim, flagOf, homeClaims } from './claims.ts';
-import { bindingCopies, putCopy, writerOf } from './records.ts';
-import { withWriter } from './settle.ts';
-import { nextTasks } from './next_task.ts';
+import type { ReadView } from '../store/api.ts';
+import { type Claim, flagOf } from './claims.ts';
+import { bindingCopies, writerOf } from './records.ts';
 
 /** Those that name the task's service, or else the one that it takes over. Other services may have homes of their own. */
 export function homesOf(view: ReadView, task: Task, claim: Claim, spec: ServiceSpec): readonly Copy[] {
@@ -22,20 +20,6 @@ export function homesOf(view: ReadView, task: Task, claim: Claim, spec: ServiceS
   const ids = new Set(homes.map((home) => markOf(home)?.id ?? home.nodeId));
   const inherits = own.length === 0 && role === 'writer' && isHeir && ids.size === 1;
   return inherits ? homes.filter((home) => isOrphan(view, home, spec)) : own;
-}
-
-/** For a service that was just created. */
-export function inheritHomes(tx: WriteTransaction, service: Service): void {
-  const hasMounts = service.spec.task.container.mounts.length > 0;
-  for (const task of hasMounts ? nextTasks(tx, service) : []) {
-    for (const claim of homeClaims(tx, task)) {
-      for (const home of homesOf(tx, task, claim, service.spec).filter(
-        (one) => !writerOf(one, task.serviceName),
-      )) {
-        putCopy(tx, claim.name, withWriter(tx, { ...home, writers: [] }, task));
-      }
-    }
-  }
 }
 
 /** A global service makes no claims. The plan tries its replacement while it still exists, as a service that is not stored. */

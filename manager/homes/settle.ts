@@ -1,6 +1,7 @@
 // Writes the home of a task's data, in the transaction that assigns the task or stores its start.
 import { isJob } from '../../shared/model/job.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { ExpectedData } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
@@ -28,6 +29,8 @@ import {
   putCopy,
   writerOf,
 } from './records.ts';
+import { homesOf } from './heirs.ts';
+import { nextTasks } from './next_task.ts';
 import { stopUsers } from './release.ts';
 import { allows, constraintsOf, siteOf } from './whereabouts.ts';
 
@@ -47,12 +50,16 @@ export function weightWithHomes(view: ReadView, task: Task): number {
   );
 }
 
-/** The home of a waiting task's data may be known only from reports and old tasks. This stores it. */
+/** The home of a waiting task's data may be known only from reports and old tasks, or have lost its writers. This stores it. */
 export function adoptFound(on: HomeWriter, task: Task): void {
   const { tx, places } = on;
   const destination = destinationOf({ view: tx, places }, task);
   if (destination.kind !== 'home' || homesProblem(tx) !== undefined) {
     return;
+  }
+  const service = tx.get('service', task.serviceId);
+  if (service !== undefined) {
+    inherit(tx, task, service);
   }
   const { nodeId } = destination.site;
   for (const { name } of destination.data.filter(isSomewhere)) {
@@ -163,6 +170,22 @@ export function adoptRunning(on: HomeWriter, task: Task): void {
       settle(on, task, name, 'found');
     } else if (copy?.state === 'home' && writerOf(copy, task.serviceName) !== undefined) {
       putCopy(on.tx, name, withWriter(on.tx, copy, task));
+    }
+  }
+}
+
+/** For a service that was just created. */
+export function inheritHomes(tx: WriteTransaction, service: Service): void {
+  const hasMounts = service.spec.task.container.mounts.length > 0;
+  for (const task of hasMounts ? nextTasks(tx, service) : []) {
+    inherit(tx, task, service);
+  }
+}
+
+function inherit(tx: WriteTransaction, task: Task, { spec }: Service): void {
+  for (const claim of homeClaims(tx, task)) {
+    for (const home of homesOf(tx, task, claim, spec).filter((one) => !writerOf(one, task.serviceName))) {
+      putCopy(tx, claim.name, withWriter(tx, { ...home, writers: [] }, task));
     }
   }
 }

@@ -12,6 +12,7 @@ import { type Copy, isFolder, markOf } from '../../shared/model/volumes/volume.t
 import { foldersAbove, sourceOf } from '../../shared/task_data.ts';
 import type { ReadView } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { homesOf } from './heirs.ts';
 import { expectedOf } from './marks.ts';
 import { type Claim, isSingle } from './claims.ts';
 import { managersKnowMarks } from './marks.ts';
@@ -88,6 +89,11 @@ export function whereabouts(seeker: Seeker, claim: Claim): Whereabouts {
   }
   if (allowed.length > 0) {
     return at(inUse(view, allowed), excluded);
+  }
+  // Its last writer went after this service was stored. An heir waits for it, and begins no twin.
+  const inherited = own.length === 0 ? homesOf(view, task, claim, seeker.service) : [];
+  if (inherited.some((copy) => !isSentAway(seeker, copy))) {
+    return at(inherited);
   }
   return { name, excluded, isGuess: true, ...withoutHome(seeker, name, own.length > 0) };
 }

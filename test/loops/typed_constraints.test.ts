@@ -230,3 +230,18 @@ it('a service that waits for a changed label still takes new code', async () => 
   await scene.change('db', { labels: { release: '2' } });
   expect(scene.service('db').spec.labels).toEqual({ release: '2' });
 });
+
+it('a service that waited for a node begins no twin of data whose writer has gone meanwhile', async () => {
+  await scene.setNode('n2', { availability: 'drain' });
+  await scene.create('db', { ...using(['data'], 'node.id==n2'), ...IN_STACK });
+  await scene.create('other', using(['data'], 'node.id==n1'));
+  await scene.pass();
+  await scene.remove('other');
+  await scene.pass();
+  await scene.setNode('n2', { availability: 'active' });
+  await scene.pass();
+  expect(scene.copies()).toEqual({ n1: 'home' });
+  await scene.type(commandsIn(scene.tasks('db')[0]?.status.error ?? '')[0] ?? '');
+  await scene.pass();
+  expect(scene.where()).toBe('n1');
+});

@@ -19,7 +19,7 @@ import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../homes/second_server.ts';
 import { withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../homes/lasting.ts';
-import { inheritHomes } from '../../homes/heirs.ts';
+import { inheritHomes } from '../../homes/settle.ts';
 import { dataWarnings } from '../../advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
