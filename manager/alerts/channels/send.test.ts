@@ -35,7 +35,7 @@ function letterOf(name: string, problems: readonly string[]): Letter {
 
 const LETTER = letterOf('h2', ['The node is down.']);
 const TEXT =
-  'Since 2027-01-05 03:00:00 UTC.\n\nThe node is down.\nRun on h2: skein doctor\n\nIts services: db.\n\nskein cluster abcdefghijkl';
+  'Since 2027-01-05 03:00:00 UTC.\n\nThe node is down.\nRun on h2: skein doctor\n\nIts services: db.\n\nFrom the skein cluster abcdefghijkl';
 
 /** @returns the reason of a failure, or an empty text */
 function send(

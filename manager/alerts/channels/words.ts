@@ -29,7 +29,7 @@ export function bodyOf(letter: Letter, fits: (text: string) => boolean = () => t
       ...paragraphs.slice(0, count),
       ...(hasMore ? ['There is more. Run: skein doctor'] : []),
       ...(missed > 0 ? [`This channel has missed ${counted(missed, 'earlier message')}.`] : []),
-      `skein cluster ${shortId(clusterId)}`,
+      `From the skein cluster ${shortId(clusterId)}`,
     ].join('\n\n');
   };
   let count = paragraphs.length;
