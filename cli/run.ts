@@ -19,6 +19,7 @@ export interface RunEnvironment {
 }
 
 const GLOBAL_FLAGS = {
+  as: text('Act with the rights of this grant, to see what it may do'),
   host: list(
     `Daemon socket to connect to (or SKEIN_HOST, DOCKER_HOST; default ${DEFAULT_HOST})`,
     'H',
@@ -151,6 +152,7 @@ async function report(
 }
 
 function hostOptions(flags: {
+  readonly as: string | undefined;
   readonly host: readonly string[];
   readonly tls: boolean;
   readonly tlsverify: boolean;
@@ -162,6 +164,7 @@ function hostOptions(flags: {
     throw new CliError('specify only one -H', { exitCode: EXIT_USAGE });
   }
   return {
+    as: flags.as,
     host: flags.host[0],
     tls: flags.tls,
     tlsVerify: flags.tlsverify,

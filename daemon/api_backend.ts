@@ -34,6 +34,7 @@ export async function createApiBackend(
   const { missingParts, ...summary } = await readHostSummary({ clock, host, network }, options);
   return {
     node,
+    accessBook: parts.accessBook,
     images,
     volumes,
     userNetworks,

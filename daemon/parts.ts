@@ -50,8 +50,9 @@ import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
-import { withClusterEvents } from './node/cluster_events.ts';
-import { connectLocalManager } from './node/local_manager.ts';
+import { AccessBook } from './access/access_book.ts';
+import { copyClusterEvents } from './node/cluster_events.ts';
+import { connectLocalManager, withFollowers } from './node/local_manager.ts';
 import { ManagerProcess } from './node/manager_process.ts';
 import { SwarmNode } from './node/swarm_node.ts';
 import { type AgentParts, type AgentView, createAgent, endRemains } from './workload/agent.ts';
@@ -83,6 +84,7 @@ export interface PartsDependencies {
 
 export interface DaemonParts {
   readonly events: EventBus;
+  readonly accessBook: AccessBook;
   readonly images: LocalImageStore;
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
@@ -246,7 +248,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     describe,
     acceptChannel: dependencies.acceptChannel,
   };
-  const { node, directChannels, tasks, task, startTask, unsentStates } = createNode(
+  const { node, accessBook, directChannels, tasks, task, startTask, unsentStates } = createNode(
     agentParts,
     events,
     log,
@@ -286,6 +288,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     containers,
     taskContainers,
     node,
+    accessBook,
     directChannels,
     sampler,
     unsentStates,
@@ -400,7 +403,7 @@ function createNode(
   events: EventBus,
   log: Logger,
   options: DaemonOptions,
-): AgentView & Pick<DaemonParts, 'node' | 'directChannels'> {
+): AgentView & Pick<DaemonParts, 'node' | 'directChannels' | 'accessBook'> {
   const { clock, random, describe } = agentParts;
   const { root, execRoot, logLevel, dataPathPort } = options;
   let current: AgentView | undefined;
@@ -414,6 +417,7 @@ function createNode(
       return member;
     },
   });
+  const accessBook = new AccessBook({ clock, log });
   const node: SwarmNode = new SwarmNode(
     {
       clock,
@@ -432,12 +436,17 @@ function createNode(
           { clock, log, takeDirect: (ticket, socket) => directChannels.take(ticket, socket) },
           { entry: join(import.meta.dirname, '..', 'manager', 'main.js'), ...listeners },
         ),
-      connectLocal: (socket) => withClusterEvents({ clock, log, events }, connectLocalManager(clock, socket)),
+      connectLocal: (socket) =>
+        withFollowers(connectLocalManager(clock, socket), [
+          ({ control }, signal) => copyClusterEvents({ clock, log, events }, control, signal),
+          ({ accessFeed }, signal) => accessBook.follow(accessFeed, signal),
+        ]),
     },
     { root, managerSocket: join(execRoot, 'manager.sock'), logLevel, dataPathPort },
   );
   return {
     node,
+    accessBook,
     directChannels,
     tasks: () => current?.tasks() ?? [],
     task: (id) => current?.task(id),

@@ -25,6 +25,10 @@ import { TlsListener, type TlsListenerDependencies } from '../shared/rpc/tls/lis
 import { UnixListener } from '../shared/rpc/listener_unix.ts';
 import type { MethodTable } from '../shared/rpc/method.ts';
 import { RpcServer } from '../shared/rpc/server.ts';
+import type { AccessService } from '../shared/protocol/access.ts';
+import { accessFeedMethods, accessMethods } from '../shared/wire/methods/access.ts';
+import { AccessFeed } from './access/feed.ts';
+import { AccessCalls } from './access/service.ts';
 import { alertMethods } from '../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../shared/wire/methods/backup.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
@@ -220,7 +224,10 @@ export class RunningManager {
       leader: alerts,
       memory: outageFile(config.directory),
     });
+    const access = atLeader<AccessService>(accessMethods, new AccessCalls({ store, raft, random }));
+    this.local.serve(accessFeedMethods, new AccessFeed({ store }));
     for (const server of [this.cluster, this.local]) {
+      server.serve(accessMethods, access);
       server.serve(alertMethods, alerts);
       server.serve(caMethods, atLeader(caMethods, ca));
       server.serve(controlMethods, atLeaderControl);

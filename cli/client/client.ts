@@ -4,6 +4,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { AS_HEADER } from '../../shared/api/access.ts';
 import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { CliError, ConnectionError, messageOf } from '../errors.ts';
 import type { Endpoint } from './host.ts';
@@ -135,6 +136,7 @@ export class Client {
         // Over tcp Node.js sets the host, and TLS checks the certificate against it.
         ...(this.endpoint.kind !== 'tcp' && { host: 'skein' }),
         'user-agent': 'skein-cli',
+        ...(this.endpoint.as !== undefined && { [AS_HEADER]: this.endpoint.as }),
         ...(json !== undefined && {
           'content-type': 'application/json',
           'content-length': Buffer.byteLength(json),

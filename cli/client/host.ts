@@ -11,6 +11,7 @@ const TLS_PORT = 2376;
 const PLAIN_PORT = 2375;
 
 export interface HostOptions {
+  readonly as?: string | undefined;
   readonly host: string | undefined;
   readonly tls: boolean;
   readonly tlsVerify: boolean;
@@ -21,7 +22,12 @@ export interface HostOptions {
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export type Endpoint =
+export type Endpoint = Address & {
+  /** The grant whose rights the client takes in place of its own. */
+  readonly as?: string | undefined;
+};
+
+type Address =
   | { readonly kind: 'ssh'; readonly address: string; readonly target: SshTarget; readonly dial?: Dial }
   | { readonly kind: 'unix'; readonly address: string; readonly path: string }
   | {
@@ -42,6 +48,11 @@ export interface TlsFiles {
 
 /** @throws CliError (125) when the address cannot be understood */
 export function findEndpoint(options: HostOptions, env: Environment): Endpoint {
+  const address = findAddress(options, env);
+  return options.as === undefined ? address : { ...address, as: options.as };
+}
+
+function findAddress(options: HostOptions, env: Environment): Address {
   const address = options.host ?? nonEmpty(env['SKEIN_HOST']) ?? nonEmpty(env['DOCKER_HOST']) ?? DEFAULT_HOST;
   if (address.startsWith('unix://')) {
     return { kind: 'unix', address, path: address.slice('unix://'.length) };

@@ -10,6 +10,7 @@ import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
+import { identify } from './access/caller.ts';
 import { logChanges } from './audit.ts';
 import { httpStatus, nameFullDisk } from './errors.ts';
 import { Forwarder } from './remote/forwarder.ts';
@@ -71,6 +72,7 @@ export async function buildApi(
   const { backend, log } = dependencies;
   app.addHook('onRequest', (request, reply, done) => {
     reply.headers(dockerHeaders(backend.version));
+    identify(request.raw, backend.accessBook);
     done(serves(request.url) ? undefined : onlyContainers());
   });
   // docker compares the type as text: fastify's charset would make it print progress lines unread.
@@ -91,7 +93,14 @@ export async function buildApi(
   const tools = {
     log,
     random: dependencies.random ?? systemRandom,
-    upgrades: new Upgrades({ app, log }, { serves, ...(forward !== undefined && { forward }) }),
+    upgrades: new Upgrades(
+      { app, log },
+      {
+        serves,
+        admit: async ({ request }) => identify(request, backend.accessBook),
+        ...(forward !== undefined && { forward }),
+      },
+    ),
   };
   for (const routes of ROUTE_GROUPS) {
     routes(app, backend, tools);

@@ -7,6 +7,7 @@ import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
@@ -92,6 +93,7 @@ export interface NodeBackend {
   control(): ControlService;
   logs(): LogService;
   backup(): Pick<BackupService, 'create'>;
+  access(): AccessService;
   alerts(): AlertService;
   overview(): OverviewService;
   managerState(): Promise<ManagerState>;

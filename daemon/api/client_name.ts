@@ -3,8 +3,10 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
+import { AS_HEADER } from '../../shared/api/access.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { peerUser } from '../../worker/kernel/sockets/peer_user.ts';
+import { callerOf } from './access/caller.ts';
 
 /** A manager names its client in this header. It counts only on a manager's channel. */
 export const CLIENT_HEADER = 'skein-client';
@@ -20,7 +22,12 @@ export function isFromManager({ socket }: IncomingMessage): boolean {
   return Reflect.has(socket, MANAGER);
 }
 
-export function clientName({ socket, headers }: IncomingMessage): string {
+export function clientName(request: IncomingMessage): string {
+  const { socket, headers } = request;
+  const grant = callerOf(request)?.grant.spec.name;
+  if (grant !== undefined) {
+    return grant;
+  }
   const managerId: unknown = Reflect.get(socket, MANAGER);
   if (typeof managerId === 'string') {
     // Managers of releases before 1.0.0 name nobody.
@@ -39,7 +46,8 @@ export function clientName({ socket, headers }: IncomingMessage): string {
 
 /** Like `clientName`, for the records that people read. It names a local user, and behind sudo the one who has logged in. */
 export function authorName(request: IncomingMessage): string {
-  const isLocal = !isFromManager(request) && !(request.socket instanceof TLSSocket);
+  const isLocal =
+    callerOf(request) === undefined && !isFromManager(request) && !(request.socket instanceof TLSSocket);
   const user = isLocal ? peerUser(request.socket) : undefined;
   return user === undefined ? clientName(request) : userName(user.loginUid ?? user.uid);
 }
@@ -59,7 +67,7 @@ function userName(uid: number): string {
 /** The request's headers for another node, as a list of names and values. They name the client, whatever it claims. */
 export function headersWithClient(request: IncomingMessage): readonly string[] {
   const others = request.rawHeaders.filter(
-    (_, at, all) => all[at - (at % 2)]?.toLowerCase() !== CLIENT_HEADER,
+    (_, at, all) => ![CLIENT_HEADER, AS_HEADER].includes(all[at - (at % 2)]?.toLowerCase() ?? ''),
   );
   return [...others, CLIENT_HEADER, clientName(request)];
 }

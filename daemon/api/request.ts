@@ -6,6 +6,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { Filters, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { Fields } from './fields.ts';
+import { peerOf } from './access/caller.ts';
 
 /** The operator behind the local socket; aborted when the client goes away. */
 export function callContext(reply: FastifyReply): CallContext {
@@ -13,7 +14,7 @@ export function callContext(reply: FastifyReply): CallContext {
   reply.raw.once('close', () =>
     controller.abort(new SkeinError('unavailable', 'client-gone', 'the client went away')),
   );
-  return { peer: { kind: 'local' }, signal: controller.signal };
+  return { peer: peerOf(reply.request.raw), signal: controller.signal };
 }
 
 /** The largest time that a Date holds, in seconds. */

@@ -1,6 +1,7 @@
 // All groups of routes, and all that they need of the daemon. A new group gets a line in both lists.
 import type { RouteGroup } from './route_group.ts';
 import { absentPartRoutes } from './system/absent_parts.ts';
+import { type AccessBackend, accessRoutes } from './access/grants.ts';
 import { adviceRoutes } from './swarm/advice.ts';
 import { archiveRoutes } from './containers/archive.ts';
 import { attachRoutes } from './containers/attach.ts';
@@ -49,6 +50,7 @@ import { type LogSearchBackend, logSearchRoutes } from './logs/routes.ts';
 /** `daemon/api_backend.ts` makes it of the daemon's parts. */
 export interface Backend
   extends SystemBackend,
+    AccessBackend,
     EventBackend,
     DiskUsageBackend,
     DoctorBackend,
@@ -72,6 +74,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   eventRoutes,
   diskUsageRoutes,
   doctorRoutes,
+  accessRoutes,
   alertRoutes,
   dryRunRoutes,
   absentPartRoutes,

@@ -35,6 +35,7 @@ export class Upgrades {
   private readonly log: Logger;
   private readonly serves: (path: string) => boolean;
   private readonly forward: ((upgrade: ForwardableUpgrade) => Promise<boolean>) | undefined;
+  private readonly admit: (upgrade: ForwardableUpgrade) => Promise<void>;
   private readonly routes: UpgradeRoute[] = [];
   private readonly sockets = new Set<Duplex>();
 
@@ -43,12 +44,15 @@ export class Upgrades {
     { app, log }: { readonly app: FastifyInstance; readonly log: Logger },
     options: {
       readonly serves: (path: string) => boolean;
+      /** Runs before all else, and throws if the client may not make this call. */
+      readonly admit: (upgrade: ForwardableUpgrade) => Promise<void>;
       /** Sends the connection to another node, if the call is about a container there. */
       readonly forward?: (upgrade: ForwardableUpgrade) => Promise<boolean>;
     },
   ) {
     this.log = log;
     this.serves = options.serves;
+    this.admit = options.admit;
     this.forward = options.forward;
     app.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.keep(socket);
@@ -81,6 +85,7 @@ export class Upgrades {
   private async dispatch(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const { method = '' } = request;
     const url = stripVersion(request.url ?? '');
+    await this.admit({ request, url, socket, head });
     if ((await this.forward?.({ request, url, socket, head })) === true) {
       return;
     }

@@ -6,7 +6,6 @@ import type { Logger } from '../../shared/log.ts';
 import type { ClusterEvent, ControlService } from '../../shared/protocol/control.ts';
 import type { DatedEvent } from '../../worker/events/api.ts';
 import type { EventBus } from '../../worker/events/event_bus.ts';
-import type { LocalManager } from './manager_supervisor.ts';
 
 /** A manager process that ended is back after half a second at the earliest. */
 const RETRY_MS = 500;
@@ -39,20 +38,4 @@ export async function copyClusterEvents(
 
 function dated({ type, action, actor, time }: ClusterEvent): DatedEvent {
   return { type, action, ...actor, scope: 'swarm', timeMicros: Math.round(time * 1000) };
-}
-
-/** The same connection, which also brings the events of the cluster until it is closed. */
-export function withClusterEvents(
-  dependencies: ClusterEventsDependencies,
-  local: LocalManager,
-): LocalManager {
-  const ending = new AbortController();
-  void copyClusterEvents(dependencies, local.control, ending.signal);
-  return {
-    ...local,
-    close: () => {
-      ending.abort();
-      local.close();
-    },
-  };
 }

@@ -3,6 +3,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { client } from '../../shared/rpc/client.ts';
 import { RpcConnection } from '../../shared/rpc/connection.ts';
+import { accessFeedMethods, accessMethods } from '../../shared/wire/methods/access.ts';
 import { alertMethods } from '../../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
@@ -26,11 +27,31 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     channels: client(channelMethods, connection),
     images: client(imageCatalogMethods, connection),
     backup: client(backupMethods, connection),
+    access: client(accessMethods, connection),
+    accessFeed: client(accessFeedMethods, connection),
     alerts: client(alertMethods, connection),
     overview: client(overviewMethods, connection),
     membership: client(raftMembershipMethods, connection),
     getState: (context) => manager.getState(context),
     close: () => connection.close(),
+  };
+}
+
+/** The same connection. The followers run until it is closed. */
+export function withFollowers(
+  local: LocalManager,
+  followers: readonly ((local: LocalManager, signal: AbortSignal) => Promise<void>)[],
+): LocalManager {
+  const ending = new AbortController();
+  for (const follow of followers) {
+    void follow(local, ending.signal);
+  }
+  return {
+    ...local,
+    close: () => {
+      ending.abort();
+      local.close();
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import type { ControlService, ManagerState } from '../../shared/protocol/control
 import type { FigureService, ManagerMetricsService } from '../../shared/protocol/figures.ts';
 import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { AccessFeedService, AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
@@ -35,6 +36,8 @@ export interface LocalManager {
   readonly channels: ChannelService;
   readonly images: ImageCatalogService;
   readonly backup: BackupService;
+  readonly access: AccessService;
+  readonly accessFeed: AccessFeedService;
   readonly alerts: AlertService;
   readonly overview: OverviewService;
   readonly membership: RaftMembershipService;

@@ -13,6 +13,7 @@ import type { ControlService, ManagerState } from '../../shared/protocol/control
 import type { FigureService } from '../../shared/protocol/figures.ts';
 import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
+import type { AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
@@ -235,6 +236,10 @@ export class SwarmNode implements NodeBackend, Startable {
 
   async homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
     return (await this.membership?.homesOf(names, signal)) ?? [];
+  }
+
+  access(): AccessService {
+    return this.localManager().access;
   }
 
   alerts(): AlertService {

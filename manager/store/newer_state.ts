@@ -20,6 +20,9 @@ export function excludesEarlierManagers(view: ReadView): boolean {
 
 /** A manager before 1.2.0 cannot read these tables, and would drop the marks of data from each record that it writes. */
 export function featureSince120(view: ReadView): Feature | undefined {
+  if (view.count('access') > 0) {
+    return 'access';
+  }
   if (view.count('alerting') > 0) {
     return 'alerts';
   }

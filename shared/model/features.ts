@@ -67,6 +67,10 @@ const FEATURES = [
   'kept-logs',
   // Channels of alerts, and what was sent to them. Only managers need it.
   'alerts',
+  // Grants and their roles. Only managers need it.
+  'access',
+  // Rules of domains, trusted proxies, and the tokens of challenges. An entry node that lists it enforces them.
+  'domain-rules',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -1,5 +1,6 @@
 // The kinds of object that the cluster replicates, by the name of their table. The store, the snapshot
 // and the wire all speak of tables by these names.
+import type { Access } from './access.ts';
 import type { Alerting } from './alert.ts';
 import type { Certificate, Issuers } from './certificate.ts';
 import type { Cluster } from './cluster.ts';
@@ -27,6 +28,7 @@ export interface ModelObjects {
   readonly operation: Operation;
   readonly stack: Stack;
   readonly release: Release;
+  readonly access: Access;
 }
 
 export type TableName = keyof ModelObjects;
@@ -47,4 +49,5 @@ export const TABLE_NAMES = [
   'operation',
   'stack',
   'release',
+  'access',
 ] as const satisfies readonly TableName[];

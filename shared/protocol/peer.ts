@@ -3,8 +3,8 @@ import type { Id } from '../model/meta.ts';
 import type { NodeRole } from '../model/node.ts';
 
 export type Peer =
-  /** The node's own daemon over the unix socket of its manager; it may do what an operator may. */
-  | { readonly kind: 'local' }
+  /** The node's own daemon over the unix socket of its manager. With a grant it calls for a client with fewer rights. */
+  | { readonly kind: 'local'; readonly grantId?: Id }
   | {
       readonly kind: 'node';
       readonly nodeId: Id;

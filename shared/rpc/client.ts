@@ -2,14 +2,14 @@
 // come back as the SkeinError that the server threw.
 import { setMaxListeners } from 'node:events';
 import type { Writable } from 'node:stream';
-import { type Client, Metadata, type requestCallback, type StatusObject, status } from '@grpc/grpc-js';
+import { type Client, type Metadata, type requestCallback, type StatusObject, status } from '@grpc/grpc-js';
 import type { Timer } from '../clock.ts';
 import type { CallContext } from '../protocol/peer.ts';
 import type { ClientLink } from './client_link.ts';
 import type { RpcConnection } from './connection.ts';
 import { deadlineExceeded, messageTooLarge } from './errors.ts';
 import { sameBytes, writeAll } from './flow.ts';
-import { forwardingMetadata } from './forwarded_peer.ts';
+import { forwardingMetadata, grantMetadata } from './forwarded_peer.ts';
 import { MAX_MESSAGE_BYTES } from './limits.ts';
 import type { MethodTable } from './method.ts';
 import { type AnyMethod, answersMany, methodEntries, sendsMany } from './method_entries.ts';
@@ -48,7 +48,8 @@ function call(
   context: CallContext,
   options: ClientOptions,
 ): unknown {
-  const metadata = options.forwardPeer === true ? forwardingMetadata(context.peer) : new Metadata();
+  const metadata =
+    options.forwardPeer === true ? forwardingMetadata(context.peer) : grantMetadata(context.peer);
   // One signal, such as the daemon's own, often ends hundreds of calls. So many listeners are not a leak.
   setMaxListeners(0, context.signal);
   const exchange = new Exchange(connection, method, context.signal);

@@ -1,4 +1,5 @@
-// The metadata with which a forwarding manager tells the leader who the original caller is.
+// The metadata with which a forwarding manager tells the leader who the original caller is, and a daemon names its
+// client's grant.
 import { Metadata } from '@grpc/grpc-js';
 import { isId } from '../ids.ts';
 import type { Peer } from '../protocol/peer.ts';
@@ -6,11 +7,26 @@ import { forwardUntrusted } from './errors.ts';
 import { membersOf } from './untrusted_json.ts';
 
 const FORWARDED_PEER = 'skein-forwarded-peer-bin';
+const GRANT = 'skein-grant';
 
 export function forwardingMetadata(peer: Peer): Metadata {
   const metadata = new Metadata();
   metadata.set(FORWARDED_PEER, Buffer.from(JSON.stringify(peer)));
   return metadata;
+}
+
+export function grantMetadata(peer: Peer): Metadata {
+  const metadata = new Metadata();
+  if (peer.kind === 'local' && peer.grantId !== undefined) {
+    metadata.set(GRANT, peer.grantId);
+  }
+  return metadata;
+}
+
+/** A grant only takes rights away, and only a manager's own daemon names one. */
+export function withGrant(metadata: Metadata, connectionPeer: Peer): Peer {
+  const [grantId] = connectionPeer.kind === 'local' ? metadata.get(GRANT) : [];
+  return grantId === undefined ? connectionPeer : { kind: 'local', grantId: String(grantId) };
 }
 
 /**
@@ -37,9 +53,9 @@ function parsePeer(bytes: Buffer): Peer | undefined {
   if (members === undefined) {
     return undefined;
   }
-  const { kind, nodeId, role, clusterId, address } = members;
+  const { kind, nodeId, role, clusterId, address, grantId } = members;
   if (kind === 'local') {
-    return { kind };
+    return grantId === undefined ? { kind } : { kind, grantId: typeof grantId === 'string' ? grantId : '' };
   }
   if (typeof address !== 'string') {
     return undefined;

@@ -1,4 +1,5 @@
 // The schema of all cluster protocols but raft's own messages.
+import type { ProtoGrpcType as Access } from './generated/access.ts';
 import type { ProtoGrpcType as Alerts } from './generated/alerts.ts';
 import type { ProtoGrpcType as Backup } from './generated/backup.ts';
 import type { ProtoGrpcType as Ca } from './generated/ca.ts';
@@ -21,7 +22,8 @@ type Package<Types extends { readonly skein: { readonly v1: object } }> = Types[
 
 interface Types {
   readonly skein: {
-    readonly v1: Package<Alerts> &
+    readonly v1: Package<Access> &
+      Package<Alerts> &
       Package<Backup> &
       Package<Ca> &
       Package<Channels> &

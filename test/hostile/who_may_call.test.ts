@@ -22,6 +22,8 @@ const MANAGERS: readonly Member[] = ['manager'];
 const NOBODY: readonly Member[] = [];
 
 const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>>> = {
+  Access: { List: MANAGERS, AddGrant: MANAGERS, RemoveGrant: MANAGERS, Allow: MANAGERS, Disallow: MANAGERS },
+  AccessFeed: { Watch: NOBODY },
   Alerts: {
     GetStatus: MANAGERS,
     AddChannel: MANAGERS,

@@ -51,6 +51,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared/rpc',
     ...GROUND,
   ],
+  'shared/access': ['shared'],
   'shared/async': [...GROUND],
   'shared/autoscale': [...GROUND, 'shared/formats', 'shared/model'],
   'shared/container': [
@@ -92,6 +93,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
   'manager/stacks': ['shared', 'manager/store'],
   'manager/rollouts': ['shared', 'manager/control', 'manager/operations', 'manager/stacks', 'manager/store'],
+  'manager/access': ['shared', 'manager/control/errors.ts', 'manager/raft/api.ts', 'manager/store'],
   'manager/allocator': ['shared', 'manager/store'],
   'manager/scheduler': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
   'manager/orchestrator': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
@@ -258,9 +260,11 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'worker/runtime',
     'worker/volume',
   ],
+  'daemon/access': ['shared', 'worker'],
   'daemon/api': [
     'shared',
     'worker',
+    'daemon/access',
     'daemon/backup',
     'daemon/doctor',
     'daemon/flags',

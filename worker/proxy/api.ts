@@ -1,5 +1,6 @@
 // What the rest of skeind knows of the proxy that serves domains. Only this folder knows HAProxy's files and commands.
 import type { Startable } from '../../shared/lifecycle.ts';
+import type { DomainRules, Front, Redirect } from '../../shared/model/networks/domain_rules.ts';
 
 export interface ProxyReplica {
   readonly taskId: string;
@@ -19,6 +20,8 @@ export interface ProxyRoute {
   readonly port: number;
   /** Those that may get new requests. Routes with the same service and port have the same replicas. */
   readonly replicas: readonly ProxyReplica[];
+  /** The same for all routes of a service. Absent: `NO_RULES`. */
+  readonly rules?: DomainRules;
 }
 
 export interface ProxyCertificate {
@@ -37,6 +40,12 @@ export interface ProxyPlan {
   readonly certificates: readonly ProxyCertificate[];
   /** Of the ACME account's key. Empty: challenges are requests like any other. */
   readonly thumbprint: string;
+  /** The challenges that the proxy answers. Others go to the applications. Absent under a leader of 1.1.0: it answers all. */
+  readonly tokens?: readonly string[];
+  /** A host here has no route. */
+  readonly redirects?: readonly Redirect[];
+  /** Absent: `NO_FRONT`. */
+  readonly front?: Front;
 }
 
 export type ProxyStatus =

@@ -106,6 +106,7 @@ function factOf(
     case 'volume':
     case 'certificate':
     case 'issuers':
+    case 'access':
     case 'alerting':
     case 'operation':
     case 'stack':

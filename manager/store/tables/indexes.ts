@@ -86,6 +86,7 @@ export const INDEXES: TableIndexes = {
   issuers: {},
   stack: {},
   release: {},
+  access: {},
   alerting: {},
   operation: { name: (operation) => (isSettled(operation) ? [] : [UNSETTLED]) },
 };

@@ -21,6 +21,7 @@ function emptyTables(): AllTables {
     volume: new Table('volume'),
     certificate: new Table('certificate'),
     issuers: new Table('issuers'),
+    access: new Table('access'),
     alerting: new Table('alerting'),
     operation: new Table('operation'),
     stack: new Table('stack'),

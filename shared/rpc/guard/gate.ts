@@ -3,7 +3,7 @@
 import type { Metadata } from '@grpc/grpc-js';
 import type { Peer } from '../../protocol/peer.ts';
 import { callerNotAllowed, messageTooLarge } from '../errors.ts';
-import { forwardedPeer } from '../forwarded_peer.ts';
+import { forwardedPeer, withGrant } from '../forwarded_peer.ts';
 import { MAX_HEADER_BYTES } from '../limits.ts';
 import type { RpcListener } from '../listener.ts';
 import type { Caller } from '../method.ts';
@@ -40,7 +40,7 @@ export class Gate {
       throw messageTooLarge(`the headers of a call may have ${MAX_HEADER_BYTES} bytes`);
     }
     const original = forwardedPeer(metadata, connectionPeer);
-    const peer = original ?? connectionPeer;
+    const peer = original ?? withGrant(metadata, connectionPeer);
     const caller = callerOf(peer);
     if (!method.allow.includes(caller)) {
       throw callerNotAllowed(method.path, caller);

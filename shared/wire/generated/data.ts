@@ -1,6 +1,7 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from './skein/v1/AccessRecord.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { Alert as _skein_v1_Alert, Alert__Output as _skein_v1_Alert__Output } from './skein/v1/Alert.ts';
@@ -16,6 +17,7 @@ import type { AlertSubject as _skein_v1_AlertSubject, AlertSubject__Output as _s
 import type { AlertSuspect as _skein_v1_AlertSuspect, AlertSuspect__Output as _skein_v1_AlertSuspect__Output } from './skein/v1/AlertSuspect.ts';
 import type { AlertWatch as _skein_v1_AlertWatch, AlertWatch__Output as _skein_v1_AlertWatch__Output } from './skein/v1/AlertWatch.ts';
 import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Alerting__Output } from './skein/v1/Alerting.ts';
+import type { Allowance as _skein_v1_Allowance, Allowance__Output as _skein_v1_Allowance__Output } from './skein/v1/Allowance.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from './skein/v1/AttachmentClaim.ts';
@@ -61,6 +63,7 @@ import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
+import type { GrantSpec as _skein_v1_GrantSpec, GrantSpec__Output as _skein_v1_GrantSpec__Output } from './skein/v1/GrantSpec.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { HomeBeforeRestore as _skein_v1_HomeBeforeRestore, HomeBeforeRestore__Output as _skein_v1_HomeBeforeRestore__Output } from './skein/v1/HomeBeforeRestore.ts';
@@ -172,6 +175,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      AccessRecord: MessageTypeDefinition<_skein_v1_AccessRecord, _skein_v1_AccessRecord__Output>
+      AccessRole: EnumTypeDefinition
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
       AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
       Alert: MessageTypeDefinition<_skein_v1_Alert, _skein_v1_Alert__Output>
@@ -189,6 +194,7 @@ export interface ProtoGrpcType {
       AlertSuspect: MessageTypeDefinition<_skein_v1_AlertSuspect, _skein_v1_AlertSuspect__Output>
       AlertWatch: MessageTypeDefinition<_skein_v1_AlertWatch, _skein_v1_AlertWatch__Output>
       Alerting: MessageTypeDefinition<_skein_v1_Alerting, _skein_v1_Alerting__Output>
+      Allowance: MessageTypeDefinition<_skein_v1_Allowance, _skein_v1_Allowance__Output>
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
       AppArmorOptions: MessageTypeDefinition<_skein_v1_AppArmorOptions, _skein_v1_AppArmorOptions__Output>
@@ -242,6 +248,7 @@ export interface ProtoGrpcType {
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
+      GrantSpec: MessageTypeDefinition<_skein_v1_GrantSpec, _skein_v1_GrantSpec__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       HomeBeforeRestore: MessageTypeDefinition<_skein_v1_HomeBeforeRestore, _skein_v1_HomeBeforeRestore__Output>

@@ -4,6 +4,8 @@ import type { IEnum, IField, IMapField, IType } from 'protobufjs';
 type Message = Omit<IType, 'fields'> & { fields: Record<string, IField | IMapField> };
 
 export const MESSAGES = {
+  AccessRecord: {"oneofs":{"variant":{"oneof":["grant","allowance"]}},"fields":{"id":{"type":"string","id":1},"meta":{"type":"Meta","id":2},"grant":{"type":"GrantSpec","id":3},"allowance":{"type":"Allowance","id":4}}},
+  AccessState: {"fields":{"records":{"rule":"repeated","type":"AccessRecord","id":1},"upgradeProblem":{"type":"string","id":2}}},
   AcmeAccount: {"fields":{"directory":{"type":"string","id":1},"email":{"type":"string","id":2},"url":{"type":"string","id":3},"keyPem":{"type":"string","id":4},"thumbprint":{"type":"string","id":5},"restedAtUs":{"type":"int64","id":6}}},
   AcmeFailure: {"fields":{"reason":{"type":"string","id":1},"count":{"type":"int64","id":2},"retryAtUs":{"type":"int64","id":3},"isImposed":{"type":"bool","id":4},"settings":{"type":"string","id":5}}},
   AgentMessage: {"oneofs":{"variant":{"oneof":["register","heartbeat","describe","status","viewsApplied","resync","leaving","encryption","farewell","attachments","volumes","path","proxy","released"]}},"fields":{"register":{"type":"Register","id":1},"heartbeat":{"type":"Empty","id":2},"describe":{"type":"Describe","id":3},"status":{"type":"StatusReport","id":4},"viewsApplied":{"type":"ViewsApplied","id":5},"resync":{"type":"Empty","id":6},"leaving":{"type":"Empty","id":7},"encryption":{"type":"NodeEncryption","id":8},"farewell":{"type":"Empty","id":9},"attachments":{"type":"Attachments","id":10},"volumes":{"type":"NodeVolumes","id":11},"path":{"type":"PathFinding","id":12},"proxy":{"type":"ProxyReport","id":13},"released":{"type":"Drained","id":14}}},
@@ -24,6 +26,7 @@ export const MESSAGES = {
   AlertSuspect: {"fields":{"id":{"type":"string","id":1},"witnesses":{"rule":"repeated","type":"string","id":2},"since":{"type":"int64","id":3},"dueAt":{"type":"int64","id":4}}},
   AlertWatch: {"fields":{"suspects":{"rule":"repeated","type":"AlertSuspect","id":1},"alerts":{"rule":"repeated","type":"Alert","id":2},"ended":{"rule":"repeated","type":"AlertEndedFault","id":3},"mutes":{"rule":"repeated","type":"AlertMute","id":4},"lastNumber":{"type":"uint64","id":5},"lastSerial":{"type":"uint64","id":6},"outageEndedAt":{"type":"int64","id":7}}},
   Alerting: {"oneofs":{"variant":{"oneof":["channel","message","watch"]}},"fields":{"id":{"type":"string","id":1},"meta":{"type":"Meta","id":2},"channel":{"type":"AlertChannel","id":3},"message":{"type":"AlertMessage","id":4},"watch":{"type":"AlertWatch","id":5}}},
+  Allowance: {"fields":{"stack":{"type":"string","id":1},"kind":{"type":"string","id":2},"value":{"type":"string","id":3}}},
   Annotations: {"fields":{"name":{"type":"string","id":1},"labels":{"keyType":"string","type":"string","id":2}}},
   AppArmorOptions: {"fields":{"mode":{"type":"AppArmorMode","id":1}}},
   AppliedView: {"fields":{"networkId":{"type":"string","id":1},"version":{"type":"uint64","id":2}}},
@@ -108,6 +111,7 @@ export const MESSAGES = {
   GetStackRequest: {"fields":{"name":{"type":"string","id":1},"isAwaited":{"type":"bool","id":2}}},
   GlobalJobMode: {"fields":{}},
   GlobalMode: {"fields":{}},
+  GrantSpec: {"fields":{"name":{"type":"string","id":1},"role":{"type":"AccessRole","id":2},"stacks":{"rule":"repeated","type":"string","id":3},"sshKeys":{"rule":"repeated","type":"string","id":4},"endsAt":{"type":"int64","id":5},"createdBy":{"type":"string","id":6}}},
   Healthcheck: {"fields":{"test":{"rule":"repeated","type":"string","id":1},"intervalNs":{"type":"int64","id":2},"timeoutNs":{"type":"int64","id":3},"startPeriodNs":{"type":"int64","id":4},"startIntervalNs":{"type":"int64","id":5},"retries":{"type":"int64","id":6}}},
   HeartbeatAnswer: {"fields":{"heartbeatPeriodNs":{"type":"int64","id":1},"unanswered":{"type":"uint32","id":2}}},
   HeldView: {"fields":{"networkId":{"type":"string","id":1},"digest":{"type":"string","id":2}}},
@@ -314,7 +318,7 @@ export const MESSAGES = {
   StatusUpdate: {"fields":{"taskId":{"type":"string","id":1},"status":{"type":"TaskStatus","id":2}}},
   StoreBatch: {"fields":{"timestampUs":{"type":"int64","id":1},"changes":{"rule":"repeated","type":"StoreChange","id":2}}},
   StoreChange: {"oneofs":{"variant":{"oneof":["create","update","remove"]}},"fields":{"create":{"type":"StoreObject","id":1},"update":{"type":"StoreObject","id":2},"remove":{"type":"RemovedObject","id":3}}},
-  StoreObject: {"oneofs":{"variant":{"oneof":["cluster","node","service","task","network","secret","config","volume","certificate","issuers","operation","stack","release","alerting"]},"_sibling":{"oneof":["sibling"]}},"fields":{"cluster":{"type":"Cluster","id":1},"node":{"type":"Node","id":2},"service":{"type":"Service","id":3},"task":{"type":"Task","id":4},"network":{"type":"Network","id":5},"secret":{"type":"Secret","id":6},"config":{"type":"Config","id":7},"volume":{"type":"Volume","id":8},"certificate":{"type":"Certificate","id":10},"issuers":{"type":"Issuers","id":11},"operation":{"type":"Operation","id":12},"stack":{"type":"Stack","id":13},"release":{"type":"Release","id":14},"alerting":{"type":"Alerting","id":30},"sibling":{"type":"SiblingTask","id":9,"options":{"proto3_optional":true}}}},
+  StoreObject: {"oneofs":{"variant":{"oneof":["cluster","node","service","task","network","secret","config","volume","certificate","issuers","operation","stack","release","access","alerting"]},"_sibling":{"oneof":["sibling"]}},"fields":{"cluster":{"type":"Cluster","id":1},"node":{"type":"Node","id":2},"service":{"type":"Service","id":3},"task":{"type":"Task","id":4},"network":{"type":"Network","id":5},"secret":{"type":"Secret","id":6},"config":{"type":"Config","id":7},"volume":{"type":"Volume","id":8},"certificate":{"type":"Certificate","id":10},"issuers":{"type":"Issuers","id":11},"operation":{"type":"Operation","id":12},"stack":{"type":"Stack","id":13},"release":{"type":"Release","id":14},"access":{"type":"AccessRecord","id":15},"alerting":{"type":"Alerting","id":30},"sibling":{"type":"SiblingTask","id":9,"options":{"proto3_optional":true}}}},
   StreamTasksRequest: {"fields":{"filters":{"keyType":"string","type":"FilterValues","id":1},"page":{"type":"Page","id":2},"takesFamilies":{"type":"bool","id":3}}},
   SubmitRolloutRequest: {"oneofs":{"_release":{"oneof":["release"]}},"fields":{"stack":{"type":"string","id":1},"author":{"type":"string","id":2},"release":{"type":"NewRelease","id":3,"options":{"proto3_optional":true}},"wish":{"type":"RolloutWish","id":4},"timeoutMs":{"type":"int64","id":5}}},
   SubmittedRollout: {"fields":{"operationId":{"type":"string","id":1},"release":{"type":"uint32","id":2}}},
@@ -362,6 +366,7 @@ export const MESSAGES = {
 } satisfies Record<string, Message>;
 
 export const ENUMS: Record<string, IEnum & Pick<IType, "reserved">> = {
+  AccessRole: {"values":{"ACCESS_ROLE_UNSPECIFIED":0,"ACCESS_ROLE_VIEW":1,"ACCESS_ROLE_DEPLOY":2,"ACCESS_ROLE_ADMIN":3}},
   AlertChannelKind: {"values":{"ALERT_CHANNEL_KIND_UNSPECIFIED":0,"ALERT_CHANNEL_KIND_NTFY":1,"ALERT_CHANNEL_KIND_MAIL":2,"ALERT_CHANNEL_KIND_WEBHOOK":3,"ALERT_CHANNEL_KIND_SLACK":4,"ALERT_CHANNEL_KIND_DISCORD":5,"ALERT_CHANNEL_KIND_HEARTBEAT":6}},
   AlertEvent: {"values":{"ALERT_EVENT_UNSPECIFIED":0,"ALERT_EVENT_BEGIN":1,"ALERT_EVENT_WORSE":2,"ALERT_EVENT_REMINDER":3,"ALERT_EVENT_END":4,"ALERT_EVENT_TEST":5}},
   AppArmorMode: {"values":{"APP_ARMOR_MODE_UNSPECIFIED":0,"APP_ARMOR_MODE_DEFAULT":1,"APP_ARMOR_MODE_DISABLED":2}},
@@ -406,7 +411,7 @@ export const ENUMS: Record<string, IEnum & Pick<IType, "reserved">> = {
   SeccompMode: {"values":{"SECCOMP_MODE_UNSPECIFIED":0,"SECCOMP_MODE_DEFAULT":1,"SECCOMP_MODE_UNCONFINED":2,"SECCOMP_MODE_CUSTOM":3}},
   ServiceRollback: {"values":{"SERVICE_ROLLBACK_UNSPECIFIED":0,"SERVICE_ROLLBACK_NONE":1,"SERVICE_ROLLBACK_PREVIOUS":2}},
   Storage: {"values":{"STORAGE_LOCAL":0,"STORAGE_SHARED":1,"STORAGE_NONE":2}},
-  StoreTable: {"values":{"STORE_TABLE_UNSPECIFIED":0,"STORE_TABLE_CLUSTER":1,"STORE_TABLE_NODE":2,"STORE_TABLE_SERVICE":3,"STORE_TABLE_TASK":4,"STORE_TABLE_NETWORK":5,"STORE_TABLE_SECRET":6,"STORE_TABLE_CONFIG":7,"STORE_TABLE_VOLUME":8,"STORE_TABLE_CERTIFICATE":9,"STORE_TABLE_ISSUERS":10,"STORE_TABLE_OPERATION":11,"STORE_TABLE_STACK":12,"STORE_TABLE_RELEASE":13,"STORE_TABLE_ALERTING":30}},
+  StoreTable: {"values":{"STORE_TABLE_UNSPECIFIED":0,"STORE_TABLE_CLUSTER":1,"STORE_TABLE_NODE":2,"STORE_TABLE_SERVICE":3,"STORE_TABLE_TASK":4,"STORE_TABLE_NETWORK":5,"STORE_TABLE_SECRET":6,"STORE_TABLE_CONFIG":7,"STORE_TABLE_VOLUME":8,"STORE_TABLE_CERTIFICATE":9,"STORE_TABLE_ISSUERS":10,"STORE_TABLE_OPERATION":11,"STORE_TABLE_STACK":12,"STORE_TABLE_RELEASE":13,"STORE_TABLE_ACCESS":14,"STORE_TABLE_ALERTING":30}},
   TaskState: {"values":{"TASK_STATE_UNSPECIFIED":0,"TASK_STATE_NEW":10,"TASK_STATE_PENDING":20,"TASK_STATE_ASSIGNED":30,"TASK_STATE_ACCEPTED":40,"TASK_STATE_PREPARING":50,"TASK_STATE_READY":60,"TASK_STATE_STARTING":70,"TASK_STATE_RUNNING":80,"TASK_STATE_COMPLETE":90,"TASK_STATE_SHUTDOWN":100,"TASK_STATE_FAILED":110,"TASK_STATE_REJECTED":120,"TASK_STATE_REMOVE":130,"TASK_STATE_ORPHANED":140}},
   UpdateFailureAction: {"values":{"UPDATE_FAILURE_ACTION_UNSPECIFIED":0,"UPDATE_FAILURE_ACTION_PAUSE":1,"UPDATE_FAILURE_ACTION_CONTINUE":2,"UPDATE_FAILURE_ACTION_ROLLBACK":3}},
   UpdateOrder: {"values":{"UPDATE_ORDER_UNSPECIFIED":0,"UPDATE_ORDER_STOP_FIRST":1,"UPDATE_ORDER_START_FIRST":2}},

@@ -1,6 +1,7 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from './skein/v1/AccessRecord.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { AgentMessage as _skein_v1_AgentMessage, AgentMessage__Output as _skein_v1_AgentMessage__Output } from './skein/v1/AgentMessage.ts';
@@ -17,6 +18,7 @@ import type { AlertSubject as _skein_v1_AlertSubject, AlertSubject__Output as _s
 import type { AlertSuspect as _skein_v1_AlertSuspect, AlertSuspect__Output as _skein_v1_AlertSuspect__Output } from './skein/v1/AlertSuspect.ts';
 import type { AlertWatch as _skein_v1_AlertWatch, AlertWatch__Output as _skein_v1_AlertWatch__Output } from './skein/v1/AlertWatch.ts';
 import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Alerting__Output } from './skein/v1/Alerting.ts';
+import type { Allowance as _skein_v1_Allowance, Allowance__Output as _skein_v1_Allowance__Output } from './skein/v1/Allowance.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
 import type { AppliedView as _skein_v1_AppliedView, AppliedView__Output as _skein_v1_AppliedView__Output } from './skein/v1/AppliedView.ts';
@@ -70,6 +72,7 @@ import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_Find
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
+import type { GrantSpec as _skein_v1_GrantSpec, GrantSpec__Output as _skein_v1_GrantSpec__Output } from './skein/v1/GrantSpec.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
 import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
@@ -203,6 +206,8 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      AccessRecord: MessageTypeDefinition<_skein_v1_AccessRecord, _skein_v1_AccessRecord__Output>
+      AccessRole: EnumTypeDefinition
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
       AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
       AgentMessage: MessageTypeDefinition<_skein_v1_AgentMessage, _skein_v1_AgentMessage__Output>
@@ -221,6 +226,7 @@ export interface ProtoGrpcType {
       AlertSuspect: MessageTypeDefinition<_skein_v1_AlertSuspect, _skein_v1_AlertSuspect__Output>
       AlertWatch: MessageTypeDefinition<_skein_v1_AlertWatch, _skein_v1_AlertWatch__Output>
       Alerting: MessageTypeDefinition<_skein_v1_Alerting, _skein_v1_Alerting__Output>
+      Allowance: MessageTypeDefinition<_skein_v1_Allowance, _skein_v1_Allowance__Output>
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
       AppArmorOptions: MessageTypeDefinition<_skein_v1_AppArmorOptions, _skein_v1_AppArmorOptions__Output>
@@ -283,6 +289,7 @@ export interface ProtoGrpcType {
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
+      GrantSpec: MessageTypeDefinition<_skein_v1_GrantSpec, _skein_v1_GrantSpec__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
       HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>

@@ -6,6 +6,7 @@ import { loadSync } from '@grpc/proto-loader';
 import type { MethodDefinition, ServiceDefinition } from '@grpc/proto-loader';
 import { describe, expect, it } from 'vitest';
 import type { Caller } from '../../rpc/method.ts';
+import { accessFeedMethods, accessMethods } from './access.ts';
 import { alertMethods } from './alerts.ts';
 import { backupMethods } from './backup.ts';
 import { caMethods } from './ca.ts';
@@ -23,6 +24,8 @@ import { overviewMethods } from './overview.ts';
 import { raftMembershipMethods } from './raft_membership.ts';
 
 const TABLES = {
+  Access: accessMethods,
+  AccessFeed: accessFeedMethods,
   Alerts: alertMethods,
   Backup: backupMethods,
   Ca: caMethods,

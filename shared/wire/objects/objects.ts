@@ -2,6 +2,7 @@
 // worker's task database hold.
 import type { ModelObjects, TableName } from '../../model/objects.ts';
 import type { Task } from '../../model/task.ts';
+import { decodeAccess, encodeAccess } from './access.ts';
 import { decodeAlerting, encodeAlerting } from './alert.ts';
 import { decodeCertificate, decodeIssuers, encodeCertificate, encodeIssuers } from './certificate.ts';
 import { decodeCluster, encodeCluster } from './cluster.ts';
@@ -40,6 +41,7 @@ const NONE: Encoded<StoreObject__Output> = {
   operation: undefined,
   stack: undefined,
   release: undefined,
+  access: undefined,
   sibling: undefined,
 };
 
@@ -79,6 +81,7 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
   operation: objectCodec('operation', messages.message('Operation'), encodeOperation, decodeOperation),
   stack: objectCodec('stack', messages.message('Stack'), encodeStack, decodeStack),
   release: objectCodec('release', messages.message('Release'), encodeRelease, decodeRelease),
+  access: objectCodec('access', messages.message('AccessRecord'), encodeAccess, decodeAccess),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

@@ -25,6 +25,10 @@ import type { BackupService } from '../../../shared/protocol/backup.ts';
 import { createRoot } from '../../../shared/identity/signing.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { LogMessage, LogService } from '../../../shared/protocol/logs.ts';
+import { AccessBook } from '../../../daemon/access/access_book.ts';
+import { AccessFeed } from '../../../manager/access/feed.ts';
+import { AccessCalls } from '../../../manager/access/service.ts';
+import type { AccessService } from '../../../shared/protocol/access.ts';
 import type { AlertService } from '../../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../../shared/protocol/overview.ts';
 import type { DataHome } from '../../../shared/protocol/data.ts';
@@ -111,6 +115,13 @@ export class SimulatedNode implements NodeBackend {
     this.restored = await text(request.backup);
     this.state = 'manager';
     return SELF;
+  }
+
+  accessCalls: AccessService | undefined;
+
+  access(): AccessService {
+    this.mustManage();
+    return this.accessCalls as AccessService;
   }
 
   alerts(): AlertService {
@@ -242,6 +253,12 @@ export async function apiBed(
   });
   const runtime = await idleRuntime(directory, emit);
   const backend: Backend = backendOf(simulated, images, runtime, directory, events);
+  simulated.accessCalls = new AccessCalls({
+    store: control.store,
+    raft: { readBarrier: () => control.raft.barrier() },
+    random: seededRandom(8),
+  });
+  void backend.accessBook.follow(new AccessFeed(control), closing.signal);
   const app = await buildApi({ backend, log: silentLogger, random: seededRandom(7) });
   return {
     ...control,
@@ -306,6 +323,7 @@ function backendOf(
   const kept = new KeptLogs({ clock: systemClock, log: silentLogger, labelOf: () => undefined }, { root });
   return {
     node: simulated,
+    accessBook: new AccessBook({ clock: systemClock, log: silentLogger }),
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,

@@ -47,6 +47,8 @@ import type {
   Stack,
   WatchedService,
 } from '../../../shared/model/stack.ts';
+import { ROLES } from '../../../shared/api/access.ts';
+import type { Access, Allowance, Grant, GrantSpec } from '../../../shared/model/access.ts';
 import type { Alerting } from '../../../shared/model/alert.ts';
 import { alertChannel, alertMessage, alertWatch } from './alerts.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
@@ -676,6 +678,28 @@ const alerting = fc.oneof(
   record<Alerting & { kind: 'watch' }>({ id, meta, kind: fc.constant('watch'), watch: alertWatch }),
 );
 
+const access = fc.oneof(
+  record<Grant>({
+    id,
+    meta,
+    kind: fc.constant('grant'),
+    spec: record<GrantSpec>({
+      name: fc.string(),
+      role: fc.constantFrom(...ROLES),
+      stacks: fc.array(fc.string()),
+      sshKeys: fc.array(fc.string()),
+      endsAt: fc.nat(),
+      createdBy: fc.string(),
+    }),
+  }),
+  record<Access & { kind: 'allowance' }>({
+    id,
+    meta,
+    kind: fc.constant('allowance'),
+    allowance: record<Allowance>({ stack: fc.string(), kind: fc.string(), value: fc.string() }),
+  }),
+);
+
 /** The arbitrary of each table's objects. */
 export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Table]> } = {
   cluster,
@@ -692,4 +716,5 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   operation,
   stack,
   release,
+  access,
 };

@@ -1,0 +1,87 @@
+// /skein/access: the grants, the allowances, and what the client itself may do.
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { type AccessList, type GrantJson, type OwnAccessJson, ROLES } from '../../../shared/api/access.ts';
+import { type Allowance, allowancesAmong, type Grant, grantsAmong } from '../../../shared/model/access.ts';
+import type { AccessService } from '../../../shared/protocol/access.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import type { AccessBook } from '../../access/access_book.ts';
+import type { ClusterBackend } from '../backend.ts';
+import { authorName } from '../client_name.ts';
+import { body, callContext, parameter, Query } from '../request.ts';
+import { nameOldLeader } from '../swarm/advice.ts';
+import { callerOf } from './caller.ts';
+
+export interface AccessBackend extends ClusterBackend {
+  readonly accessBook: AccessBook;
+}
+
+export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessBackend): void {
+  const ask = <T>(reply: FastifyReply, call: (access: AccessService, context: CallContext) => Promise<T>) => {
+    const context = callContext(reply);
+    return call(node.access(), context).catch(nameOldLeader('`skein access`', node.control(), context));
+  };
+
+  app.get('/skein/access/self', async (request): Promise<OwnAccessJson> => {
+    const spec = callerOf(request.raw)?.grant.spec;
+    return { Name: spec?.name ?? '', Role: spec?.role ?? 'admin', Stacks: spec?.stacks ?? ['*'] };
+  });
+
+  app.get('/skein/access', async (_request, reply): Promise<AccessList> => {
+    const { records } = await ask(reply, (access, context) => access.list(context));
+    return {
+      Grants: grantsAmong(records).map(writeGrant),
+      Allowances: allowancesAmong(records).map(({ stack, kind, value }) => ({
+        Stack: stack,
+        Kind: kind,
+        Value: value,
+      })),
+    };
+  });
+
+  app.post('/skein/access/grants', async (request, reply) => {
+    const fields = body(request, 'Grant');
+    const ttlMs = Math.ceil(fields.durationMs('TTL'));
+    const spec = {
+      name: fields.string('Name'),
+      role: fields.word('Role', ROLES),
+      stacks: fields.strings('Stacks'),
+      sshKeys: fields.strings('SshKeys'),
+      endsAt: ttlMs === 0 ? 0 : accessBook.now() + ttlMs,
+      createdBy: authorName(request.raw),
+    };
+    await ask(reply, (access, context) => access.addGrant(spec, context));
+    return reply.code(201).send({ Name: spec.name });
+  });
+
+  app.delete('/skein/access/grants/:name', async (request, reply) => {
+    await ask(reply, (access, context) => access.removeGrant({ ref: parameter(request, 'name') }, context));
+    return reply.code(204).send();
+  });
+
+  app.post('/skein/access/allowances', async (request, reply) => {
+    await ask(reply, (access, context) => access.allow(readAllowance(request), context));
+    return reply.code(204).send();
+  });
+
+  app.delete('/skein/access/allowances', async (request, reply) => {
+    await ask(reply, (access, context) => access.disallow(readAllowance(request), context));
+    return reply.code(204).send();
+  });
+}
+
+function readAllowance(request: FastifyRequest): Allowance {
+  const query = new Query(request);
+  return { stack: query.string('stack'), kind: query.string('kind'), value: query.string('value') };
+}
+
+function writeGrant({ meta, spec }: Grant): GrantJson {
+  return {
+    Name: spec.name,
+    Role: spec.role,
+    Stacks: spec.stacks,
+    SshKeys: spec.sshKeys,
+    CreatedAt: new Date(meta.createdAt).toISOString(),
+    CreatedBy: spec.createdBy,
+    ...(spec.endsAt !== 0 && { EndsAt: new Date(spec.endsAt).toISOString() }),
+  };
+}

@@ -1,0 +1,99 @@
+// The calls on grants and allowances, as the leader answers them.
+import { SkeinError } from '../../shared/errors.ts';
+import { newId } from '../../shared/ids.ts';
+import { type Access, type Allowance, type GrantSpec, grantsAmong } from '../../shared/model/access.ts';
+import { same } from '../../shared/model/same.ts';
+import type { AccessService, AccessState } from '../../shared/protocol/access.ts';
+import type { Reference } from '../../shared/protocol/control.ts';
+import type { CallContext } from '../../shared/protocol/peer.ts';
+import type { Random } from '../../shared/random.ts';
+import { nameTaken, notSupported } from '../control/errors.ts';
+import type { RaftNode } from '../raft/api.ts';
+import type { ReadView, Store } from '../store/api.ts';
+import { accessState, accessUpgradeProblem } from './state.ts';
+
+/** The store stamps a record when it is committed. */
+const UNSTAMPED = { version: 0, createdAt: 0, updatedAt: 0 };
+
+export interface AccessCallsDependencies {
+  readonly store: Store;
+  readonly raft: Pick<RaftNode, 'readBarrier'>;
+  readonly random: Random;
+}
+
+export class AccessCalls implements AccessService {
+  private readonly dependencies: AccessCallsDependencies;
+
+  constructor(dependencies: AccessCallsDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  async list({ signal }: CallContext): Promise<AccessState> {
+    await this.dependencies.raft.readBarrier(signal);
+    return accessState(this.dependencies.store.view);
+  }
+
+  async addGrant(spec: GrantSpec): Promise<void> {
+    const { store, random } = this.dependencies;
+    await store.update((tx) => {
+      checkManagers(tx);
+      if (grantNamed(tx, spec.name) !== undefined) {
+        throw nameTaken(`grant ${spec.name} exists: run \`skein access rm ${spec.name}\` first`);
+      }
+      tx.create('access', { id: newId(random), meta: UNSTAMPED, kind: 'grant', spec });
+    });
+  }
+
+  async removeGrant({ ref }: Reference): Promise<void> {
+    await this.dependencies.store.update((tx) => {
+      const grant = grantNamed(tx, ref);
+      if (grant === undefined) {
+        throw new SkeinError(
+          'not-found',
+          'no-such-grant',
+          `no grant is named ${ref}: see \`skein access ls\``,
+        );
+      }
+      tx.remove('access', grant.id);
+    });
+  }
+
+  async allow(allowance: Allowance): Promise<void> {
+    const { store, random } = this.dependencies;
+    await store.update((tx) => {
+      checkManagers(tx);
+      if (recordOf(tx, allowance) === undefined) {
+        tx.create('access', { id: newId(random), meta: UNSTAMPED, kind: 'allowance', allowance });
+      }
+    });
+  }
+
+  async disallow(allowance: Allowance): Promise<void> {
+    await this.dependencies.store.update((tx) => {
+      const record = recordOf(tx, allowance);
+      if (record === undefined) {
+        throw new SkeinError(
+          'not-found',
+          'no-such-allowance',
+          'that is not allowed now: see `skein access ls`',
+        );
+      }
+      tx.remove('access', record.id);
+    });
+  }
+}
+
+function checkManagers(view: ReadView): void {
+  const problem = accessUpgradeProblem(view);
+  if (problem !== undefined) {
+    throw notSupported(problem);
+  }
+}
+
+function grantNamed(view: ReadView, name: string): Access | undefined {
+  return grantsAmong(view.all('access')).find(({ spec }) => spec.name === name);
+}
+
+function recordOf(view: ReadView, allowance: Allowance): Access | undefined {
+  return [...view.all('access')].find((one) => one.kind === 'allowance' && same(one.allowance, allowance));
+}

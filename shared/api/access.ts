@@ -1,0 +1,45 @@
+// The words of roles and grants that the daemon, the command and the web page share.
+
+/** Each role may do all that the ones before it may. */
+export const ROLES = ['view', 'deploy', 'admin'] as const;
+export type Role = (typeof ROLES)[number];
+
+/** A client with all rights names a grant in this header, and then has only the rights of that grant. */
+export const AS_HEADER = 'skein-as';
+
+export function isAtLeast(role: Role, least: Role): boolean {
+  return ROLES.indexOf(role) >= ROLES.indexOf(least);
+}
+
+/** @param pattern a stack's name, or its beginning with `*` at the end */
+export function matchesStack(pattern: string, stack: string): boolean {
+  return stack !== '' && (pattern.endsWith('*') ? stack.startsWith(pattern.slice(0, -1)) : stack === pattern);
+}
+
+/** The answer of `GET /skein/access/self`. */
+export interface OwnAccessJson {
+  /** Empty for root and the group `docker`. */
+  readonly Name: string;
+  readonly Role: Role;
+  /** Patterns. `*` for a client without limits. */
+  readonly Stacks: readonly string[];
+}
+
+export interface GrantJson extends OwnAccessJson {
+  readonly SshKeys: readonly string[];
+  readonly CreatedAt: string;
+  readonly CreatedBy: string;
+  readonly EndsAt?: string;
+}
+
+export interface AllowanceJson {
+  readonly Stack: string;
+  readonly Kind: string;
+  readonly Value: string;
+}
+
+/** The answer of `GET /skein/access`. */
+export interface AccessList {
+  readonly Grants: readonly GrantJson[];
+  readonly Allowances: readonly AllowanceJson[];
+}

@@ -1,0 +1,41 @@
+// The calls on grants and allowances. Workers make none.
+import type { Allowance } from '../../model/access.ts';
+import type { AccessFeedService, AccessService, AccessState } from '../../protocol/access.ts';
+import type { MethodTable } from '../../rpc/method.ts';
+import { reference } from '../calls/control_requests.ts';
+import { emptyResponse } from '../calls/empty.ts';
+import { messages } from '../messages.ts';
+import {
+  decodeAccess,
+  decodeAllowance,
+  decodeGrantSpec,
+  encodeAccess,
+  encodeGrantSpec,
+} from '../objects/access.ts';
+import { bytesCodec } from '../schema.ts';
+import { streamMethods, unaryMethods } from './build.ts';
+
+/** Long enough for an election. */
+const TIMEOUT_MS = 20_000;
+
+const grantSpec = bytesCodec(messages.message('GrantSpec'), encodeGrantSpec, decodeGrantSpec);
+const allowance = bytesCodec(messages.message('Allowance'), (one: Allowance) => one, decodeAllowance);
+const accessState = bytesCodec(
+  messages.message('AccessState'),
+  ({ records, upgradeProblem }: AccessState) => ({ records: records.map(encodeAccess), upgradeProblem }),
+  ({ records, upgradeProblem }): AccessState => ({ records: records.map(decodeAccess), upgradeProblem }),
+);
+
+const calls = unaryMethods('Access', ['manager', 'local'], TIMEOUT_MS);
+
+export const accessMethods: MethodTable<AccessService> = {
+  list: calls.readWithoutRequest('List', accessState),
+  addGrant: calls.unary('AddGrant', grantSpec, emptyResponse),
+  removeGrant: calls.unary('RemoveGrant', reference, emptyResponse),
+  allow: calls.unary('Allow', allowance, emptyResponse),
+  disallow: calls.unary('Disallow', allowance, emptyResponse),
+};
+
+export const accessFeedMethods: MethodTable<AccessFeedService> = {
+  watch: streamMethods('AccessFeed', ['local']).serverStreamWithoutRequest('Watch', accessState),
+};
