@@ -18,6 +18,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
   logout: 'says that it worked',
   completion: 'writes a script for the shell',
   commit: ID,
+  'access add': 'says how to connect',
+  'access rm': ID,
   'alert add': 'says that it worked',
   'alert mute': 'says that it worked',
   'alert rm': ID,

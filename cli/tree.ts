@@ -258,6 +258,19 @@ const CONTAINER: Group = {
   },
 };
 
+const ACCESS: Group = {
+  summary: 'Manage who may do what',
+  entries: {
+    add: leaf('Give a person or a CI job a role, by ssh key', () => import('./access/add.ts')),
+    ls: leaf(
+      'List grants, and what stacks are allowed beyond their role',
+      () => import('./access/ls.ts'),
+      'list',
+    ),
+    rm: leaf('Remove one or more grants', () => import('./access/rm.ts'), 'remove'),
+  },
+};
+
 const ALERT: Group = {
   summary: 'Manage who is told when something is wrong',
   entries: {
@@ -341,6 +354,7 @@ const SYSTEM: Group = {
 export const ROOT: Group = {
   summary: 'A Swarm-style cluster orchestrator',
   entries: {
+    access: ACCESS,
     alert: ALERT,
     backup: BACKUP,
     builder: BUILDER,

@@ -3,9 +3,8 @@ import type { AlertList, ChannelJson } from '../../shared/api/alerts.ts';
 import { ago, localTime } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
 import { toggle } from '../flags/flag.ts';
-import { printable } from '../format/cells.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
-import { alignColumns } from '../format/table.ts';
+import { tableOf } from '../format/table.ts';
 import { scopeText } from './scope.ts';
 
 export const command = defineCommand({
@@ -44,8 +43,4 @@ function stateOf({ Failure }: ChannelJson, now: number): string {
   return Failure === undefined
     ? 'ok'
     : `began to fail ${ago(Failure.Since, now).toLowerCase()}: ${Failure.Reason}`;
-}
-
-function tableOf(headers: readonly string[], rows: readonly (readonly string[])[]): string {
-  return alignColumns([headers, ...rows].map((cells) => cells.map(printable).join('\t')));
 }

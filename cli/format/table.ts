@@ -1,5 +1,7 @@
 // Columns as Go's tabwriter makes them for docker: at least ten wide, three blanks between, nothing after
 // the last.
+import { printable } from './cells.ts';
+
 const MIN_COLUMN = 10;
 const PADDING = 3;
 
@@ -34,4 +36,8 @@ function padTo(cell: string, columns: number): string {
 /** Characters, not UTF-16 units. */
 function width(text: string): number {
   return [...text].length;
+}
+
+export function tableOf(headers: readonly string[], rows: readonly (readonly string[])[]): string {
+  return alignColumns([headers, ...rows].map((cells) => cells.map(printable).join('\t')));
 }

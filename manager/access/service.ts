@@ -7,9 +7,10 @@ import type { AccessService, AccessState } from '../../shared/protocol/access.ts
 import type { Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
-import { nameTaken, notSupported } from '../control/errors.ts';
+import { notSupported } from '../control/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { ReadView, Store } from '../store/api.ts';
+import { checkGrant } from './grant_checks.ts';
 import { accessState, accessUpgradeProblem } from './state.ts';
 
 /** The store stamps a record when it is committed. */
@@ -33,13 +34,11 @@ export class AccessCalls implements AccessService {
     return accessState(this.dependencies.store.view);
   }
 
-  async addGrant(spec: GrantSpec): Promise<void> {
+  async addGrant(asked: GrantSpec): Promise<void> {
     const { store, random } = this.dependencies;
     await store.update((tx) => {
       checkManagers(tx);
-      if (grantNamed(tx, spec.name) !== undefined) {
-        throw nameTaken(`grant ${spec.name} exists: run \`skein access rm ${spec.name}\` first`);
-      }
+      const spec = checkGrant(asked, grantsAmong(tx.all('access')));
       tx.create('access', { id: newId(random), meta: UNSTAMPED, kind: 'grant', spec });
     });
   }

@@ -7,6 +7,14 @@ export type Role = (typeof ROLES)[number];
 /** A client with all rights names a grant in this header, and then has only the rights of that grant. */
 export const AS_HEADER = 'skein-as';
 
+/** The account on each manager to which the keys of grants log in. */
+export const SSH_ACCOUNT = 'skein';
+
+export const GRANT_NAME = /^[a-zA-Z0-9][\w.-]{0,63}$/;
+export const GRANT_NAME_RULE =
+  'the name of a grant has at most 64 letters, digits, dots, hyphens and underscores, and begins with a letter or digit';
+export const STACK_PATTERN = /^(?:\*|[a-zA-Z0-9][\w-]{0,62}\*?)$/;
+
 export function isAtLeast(role: Role, least: Role): boolean {
   return ROLES.indexOf(role) >= ROLES.indexOf(least);
 }
@@ -30,6 +38,17 @@ export interface GrantJson extends OwnAccessJson {
   readonly CreatedAt: string;
   readonly CreatedBy: string;
   readonly EndsAt?: string;
+}
+
+/** The answer of `DELETE /skein/access/grants/NAME`. */
+export interface WarningsJson {
+  readonly Warnings: readonly string[];
+}
+
+/** The answer of `POST /skein/access/grants`. */
+export interface AddedGrantJson extends WarningsJson, Pick<GrantJson, 'Name' | 'Role' | 'EndsAt'> {
+  /** Their addresses, as a URL has them. */
+  readonly Managers: readonly string[];
 }
 
 export interface AllowanceJson {

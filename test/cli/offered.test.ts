@@ -16,6 +16,7 @@ const MISTYPED = /unknown flag|invalid argument|accepts no argument|requires [a-
 
 /** Commands that take other arguments than the name of one object. */
 const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
+  'access add': ['ci'],
   'alert add': ['phone'],
   'backup forget': ['3f9c21aa'],
   'builder build': ['-'],

@@ -1,7 +1,23 @@
 // /skein/access: the grants, the allowances, and what the client itself may do.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { type AccessList, type GrantJson, type OwnAccessJson, ROLES } from '../../../shared/api/access.ts';
-import { type Allowance, allowancesAmong, type Grant, grantsAmong } from '../../../shared/model/access.ts';
+import {
+  type AccessList,
+  type AddedGrantJson,
+  type GrantJson,
+  type OwnAccessJson,
+  ROLES,
+  type WarningsJson,
+} from '../../../shared/api/access.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import { naturalOrder } from '../../../shared/formats/units.ts';
+import {
+  type Allowance,
+  allowancesAmong,
+  type Grant,
+  type GrantSpec,
+  grantsAmong,
+} from '../../../shared/model/access.ts';
+import type { Node } from '../../../shared/model/node.ts';
 import type { AccessService } from '../../../shared/protocol/access.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { AccessBook } from '../../access/access_book.ts';
@@ -21,6 +37,11 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
     return call(node.access(), context).catch(nameOldLeader('`skein access`', node.control(), context));
   };
 
+  const listManagers = async (reply: FastifyReply): Promise<readonly Node[]> => {
+    const nodes = await node.control().listNodes({ filters: { role: ['manager'] } }, callContext(reply));
+    return nodes.filter(({ managerStatus }) => managerStatus !== undefined);
+  };
+
   app.get('/skein/access/self', async (request): Promise<OwnAccessJson> => {
     const spec = callerOf(request.raw)?.grant.spec;
     return { Name: spec?.name ?? '', Role: spec?.role ?? 'admin', Stacks: spec?.stacks ?? ['*'] };
@@ -29,7 +50,9 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
   app.get('/skein/access', async (_request, reply): Promise<AccessList> => {
     const { records } = await ask(reply, (access, context) => access.list(context));
     return {
-      Grants: grantsAmong(records).map(writeGrant),
+      Grants: grantsAmong(records)
+        .map(writeGrant)
+        .sort((one, other) => naturalOrder(one.Name, other.Name)),
       Allowances: allowancesAmong(records).map(({ stack, kind, value }) => ({
         Stack: stack,
         Kind: kind,
@@ -41,6 +64,9 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
   app.post('/skein/access/grants', async (request, reply) => {
     const fields = body(request, 'Grant');
     const ttlMs = Math.ceil(fields.durationMs('TTL'));
+    if (ttlMs < 0) {
+      throw new SkeinError('invalid', 'bad-spec', 'TTL is negative: leave it out for a grant without an end');
+    }
     const spec = {
       name: fields.string('Name'),
       role: fields.word('Role', ROLES),
@@ -49,13 +75,28 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
       endsAt: ttlMs === 0 ? 0 : accessBook.now() + ttlMs,
       createdBy: authorName(request.raw),
     };
+    const managers = await listManagers(reply);
     await ask(reply, (access, context) => access.addGrant(spec, context));
-    return reply.code(201).send({ Name: spec.name });
+    return reply.code(201).send({
+      Name: spec.name,
+      Role: spec.role,
+      ...writeEnd(spec),
+      Managers: managers.map(({ managerStatus }) => managerStatus?.address.replace(/:\d+$/, '') ?? ''),
+      Warnings: [],
+    } satisfies AddedGrantJson);
   });
 
-  app.delete('/skein/access/grants/:name', async (request, reply) => {
-    await ask(reply, (access, context) => access.removeGrant({ ref: parameter(request, 'name') }, context));
-    return reply.code(204).send();
+  app.delete('/skein/access/grants/:name', async (request, reply): Promise<WarningsJson> => {
+    const ref = parameter(request, 'name');
+    const managers = await listManagers(reply);
+    await ask(reply, (access, context) => access.removeGrant({ ref }, context));
+    const cutOff = managers.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
+    return {
+      Warnings: cutOff.map(
+        ({ id, description }) =>
+          `the leader does not reach manager ${description?.hostname ?? id}. If that host runs, it accepts ${ref} until it is back`,
+      ),
+    };
   });
 
   app.post('/skein/access/allowances', async (request, reply) => {
@@ -82,6 +123,10 @@ function writeGrant({ meta, spec }: Grant): GrantJson {
     SshKeys: spec.sshKeys,
     CreatedAt: new Date(meta.createdAt).toISOString(),
     CreatedBy: spec.createdBy,
-    ...(spec.endsAt !== 0 && { EndsAt: new Date(spec.endsAt).toISOString() }),
+    ...writeEnd(spec),
   };
+}
+
+function writeEnd({ endsAt }: GrantSpec): Pick<GrantJson, 'EndsAt'> {
+  return endsAt === 0 ? {} : { EndsAt: new Date(endsAt).toISOString() };
 }
