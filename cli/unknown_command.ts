@@ -1,7 +1,7 @@
 // The error for a word that names no command. It says which command was probably meant: docker's users type some words
 // at the top level that skein has below a noun, or that only the docker command knows.
 import { CliError, EXIT_USAGE } from './errors.ts';
-import { closest } from './suggest.ts';
+import { closest } from '../shared/formats/closest.ts';
 import { ROOT } from './tree.ts';
 import { type Group, isGroup, leafOf } from './tree_entry.ts';
 

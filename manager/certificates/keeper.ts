@@ -4,7 +4,7 @@ import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import { type Certificate, ISSUERS_ID } from '../../shared/model/certificate.ts';
 import { hasFeature } from '../../shared/model/features.ts';
-import { domainsOf } from '../../shared/model/networks/domains.ts';
+import { namedByDomains } from '../../shared/model/networks/domains.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Random } from '../../shared/random.ts';
@@ -171,5 +171,5 @@ export class CertificateKeeper implements Startable {
 }
 
 function hostsOf({ spec }: Service): readonly string[] {
-  return domainsOf(spec).map(({ host }) => host);
+  return namedByDomains(spec).hosts;
 }

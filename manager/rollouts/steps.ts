@@ -8,12 +8,12 @@ import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { PlannedData, PlannedService, RolloutPlan } from '../../shared/model/stack.ts';
 import type { Random } from '../../shared/random.ts';
 import { CONFIGS, SECRETS, updateData } from '../control/calls/data_objects.ts';
-import { newestOf } from '../control/calls/data_versions.ts';
 import { createNetwork, removeNetwork } from '../control/calls/networks.ts';
 import { createService, updateService } from '../control/calls/services.ts';
 import { unlessRefused } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
+import { newestOf } from '../store/data_versions.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
 
 export type Wait =

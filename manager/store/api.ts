@@ -44,6 +44,8 @@ export interface ReadView {
   servicesByNetwork(networkId: Id): readonly Service[];
   servicesBySecret(secretId: Id): readonly Service[];
   servicesByConfig(configId: Id): readonly Service[];
+  /** Services whose domains have this secret as their login, or this config as their page. */
+  servicesByRuleData(kind: 'secret' | 'config', name: string): readonly Service[];
   /** Services that ask for the published port or still have it, in any mode. */
   servicesByPort(port: PortConfig): readonly Service[];
   /** Services that mount the volume or folder by this name, without a placeholder. */
@@ -51,7 +53,7 @@ export interface ReadView {
   servicesWithDomains(): readonly Service[];
   /** @param name a host with its path (`domainName`) */
   servicesByDomain(name: string): readonly Service[];
-  /** Services with a domain of this host, whatever its path. */
+  /** Services with a domain of this host, whatever its path, or with a redirect from it. */
   servicesByHost(host: string): readonly Service[];
   volumesByNode(nodeId: Id): readonly Volume[];
   volumesByHostname(hostname: string): readonly Volume[];

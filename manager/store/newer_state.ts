@@ -1,6 +1,7 @@
 // Tells whether the store holds something that a manager before 1.1.0 would lose, or would open to everybody.
 import { isBound } from '../../shared/api/port_address.ts';
 import type { Feature } from '../../shared/model/features.ts';
+import { isProtected } from '../../shared/model/networks/domains.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView } from './api.ts';
 import { hasCompactLog } from './commit/siblings.ts';
@@ -18,8 +19,15 @@ export function excludesEarlierManagers(view: ReadView): boolean {
   );
 }
 
-/** A manager before 1.2.0 cannot read these tables, and would drop the marks of data from each record that it writes. */
+/**
+ * A manager before 1.2.0 cannot read these tables, and would drop the marks of data from each record that it writes.
+ * As the leader, it would serve protected domains to everybody.
+ */
 export function featureSince120(view: ReadView): Feature | undefined {
+  const specs = view.servicesWithDomains().flatMap(({ spec, previousSpec = spec }) => [spec, previousSpec]);
+  if (specs.some(isProtected)) {
+    return 'domain-rules';
+  }
   if (view.count('access') > 0) {
     return 'access';
   }

@@ -5,7 +5,8 @@ import { memo } from '../../shared/memo.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Id, Labels } from '../../shared/model/meta.ts';
 import { hostOf } from '../../shared/model/networks/cidr.ts';
-import { domainsOf, portsOfTask } from '../../shared/model/networks/domains.ts';
+import type { Redirect } from '../../shared/model/networks/domain_rules.ts';
+import { domainsOf, portsOfTask, rulesOf } from '../../shared/model/networks/domains.ts';
 import type { RouteReplica } from '../../shared/model/networks/entry.ts';
 import { isEncrypted } from '../../shared/model/networks/network.ts';
 import { isUp, type Node } from '../../shared/model/node.ts';
@@ -47,6 +48,26 @@ export function routesOf(view: ReadView, service: Service): readonly Route[] {
 /** Other services that name the domain. The managers refuse them, but an automatic rollback may bring one back. */
 export function rivalsFor(view: ReadView, domain: Domain, serviceId: Id): readonly Service[] {
   return view.servicesByDomain(domainName(domain)).filter(({ id }) => id !== serviceId);
+}
+
+export function redirectersOf(view: ReadView, host: string): readonly Service[] {
+  return view
+    .servicesByHost(host)
+    .filter(({ spec }) => redirectedHosts(rulesOf(spec).rules.redirectFrom).has(host));
+}
+
+const redirectedHosts = memo((hosts: readonly string[]) => new Set(hosts));
+
+/** If an automatic rollback has brought back a conflict, a domain wins over a redirect, and then the older service. */
+export function redirectsOf(view: ReadView, service: Service): readonly Redirect[] {
+  const to = domainsOf(service.spec)[0]?.host;
+  return rulesOf(service.spec).rules.redirectFrom.flatMap((host) => {
+    const redirecters = redirectersOf(view, host);
+    const isOwn =
+      redirecters.length === view.servicesByHost(host).length &&
+      !redirecters.some((other) => isOlder(other, service));
+    return to !== undefined && isOwn ? { host, to } : [];
+  });
 }
 
 function isOlder(one: Service, other: Service): boolean {

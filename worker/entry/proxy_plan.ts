@@ -1,5 +1,6 @@
 // Turns the leader's items into the plan of the proxy. An unchanged item gives the same objects, so the proxy skips it. Pure.
 import { memo } from '../../shared/memo.ts';
+import { NO_FRONT } from '../../shared/model/networks/domain_rules.ts';
 import type { EntryItem, RoutedService } from '../../shared/model/networks/entry.ts';
 import type { ProxyCertificate, ProxyPlan, ProxyRoute } from '../proxy/api.ts';
 
@@ -11,7 +12,7 @@ function backendKey(groups: RoutedService['groups'], at: number): number {
   return port + PORTS * groups.slice(0, at).filter((group) => group.port === port).length;
 }
 
-const routesOf = memo(({ id, name, groups }: RoutedService): readonly ProxyRoute[] =>
+const routesOf = memo(({ id, name, groups, rules }: RoutedService): readonly ProxyRoute[] =>
   groups.flatMap(({ names, replicas }, at) =>
     names.map(({ host, path }) => ({
       host,
@@ -20,6 +21,7 @@ const routesOf = memo(({ id, name, groups }: RoutedService): readonly ProxyRoute
       serviceName: name,
       port: backendKey(groups, at),
       replicas,
+      ...(rules && { rules }),
     })),
   ),
 );
@@ -32,6 +34,8 @@ export function proxyPlan(items: readonly EntryItem[], namespacePath: string): P
   return {
     namespacePath,
     routes: items.filter((item) => item.kind === 'service').flatMap(routesOf),
+    redirects: items.filter((item) => item.kind === 'service').flatMap(({ redirects = [] }) => redirects),
+    front: items.find((item) => item.kind === 'front')?.front ?? NO_FRONT,
     certificates: items.filter((item) => item.kind === 'certificate').map(certificateOf),
     thumbprint: items.find((item) => item.kind === 'account')?.thumbprint ?? '',
   };

@@ -1,6 +1,6 @@
 // Mistakes in compose files and env files. A message names the place and never a value, because any value may be a secret.
 import { CliError } from '../../errors.ts';
-import { closest } from '../../suggest.ts';
+import { closest } from '../../../shared/formats/closest.ts';
 
 /** Longer words are no mistyped names, and would fill the terminal. */
 const LONGEST_NAME = 200;

@@ -15,6 +15,7 @@ import { localRoot } from '../../certificates/signing.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import type { CallRunner } from '../call_runner.ts';
+import { checkFrontChange } from '../checks/domain_rules.ts';
 import { inUse, invalid, notFound, notSupported } from '../errors.ts';
 
 export async function getLocalRoot(
@@ -68,6 +69,7 @@ function withoutWait(tx: WriteTransaction, stored: AcmeFailure | undefined): Acm
 
 /** @param labels of the swarm */
 export function checkHttpsChange(view: ReadView, labels: Labels): void {
+  checkFrontChange(view, labels);
   if (!same(httpsLabels(clusterOf(view)?.spec.labels ?? {}), httpsLabels(labels))) {
     checkHttpsSettings(labels);
     requireRelease(view, 'a setting of HTTPS');

@@ -12,11 +12,13 @@ import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { checkCertificateSecret } from '../../certificates/checks.ts';
 import { forgetRelease } from '../../stacks/records.ts';
 import type { ReadView, Tables, WriteTransaction } from '../../store/api.ts';
+import { newestOf, versionsOf } from '../../store/data_versions.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { checkCertificateRelease, checkNotServed } from './certificates.ts';
-import { newestOf, pruneVersions, requireOriginal, shownData, versionsOf } from './data_versions.ts';
+import { pruneVersions, requireOriginal, shownData } from './data_versions.ts';
 import { inUse, invalid, nameTaken, notSupported, outOfSequence } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
+import { checkRuleContent } from '../checks/domain_rules.ts';
 import { checkDataName, checkLabels } from '../checks/names.ts';
 import { resolve } from '../reference.ts';
 
@@ -142,6 +144,7 @@ export function createData(tx: WriteTransaction, noun: DataNoun<DataTable>, spec
   }
   checkTemplateRelease(tx, table, spec);
   checkCertificate(tx, table, spec);
+  checkRuleContent(tx, table, spec);
   tx.create(table, { id, meta: NO_META, spec });
 }
 
@@ -170,6 +173,7 @@ export function updateData(
   } else {
     validate(noun, spec);
     checkCertificate(tx, table, spec);
+    checkRuleContent(tx, table, spec);
     requireFeature(tx, 'data-versions', `changing the data of a ${table}`);
     tx.create<DataTable>(table, {
       id: versionId,
@@ -184,7 +188,8 @@ export function updateData(
 
 export function removeData(tx: WriteTransaction, { table, usedBy }: DataNoun<DataTable>, ref: string): void {
   const object = requireOriginal(table, resolve(tx, table, ref));
-  const users = usedBy(tx, object.id).map((service) => service.spec.name);
+  const using = [...usedBy(tx, object.id), ...tx.servicesByRuleData(table, object.spec.name)];
+  const users = [...new Set(using.map((service) => service.spec.name))];
   if (users.length > 0) {
     const services = users.length === 1 ? 'service' : 'services';
     throw inUse(`${table} '${object.spec.name}' is in use by the following ${services}: ${users.join(', ')}`);

@@ -3,30 +3,14 @@
 import type { ContainerSpec } from '../../../shared/model/container.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { same } from '../../../shared/model/same.ts';
-import {
-  type Config,
-  dataIdsOf,
-  type DataKind,
-  versionNumber,
-  versionsKey,
-} from '../../../shared/model/secret.ts';
+import { type Config, dataIdsOf, type DataKind, versionNumber } from '../../../shared/model/secret.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
+import { newestOf, versionsOf } from '../../store/data_versions.ts';
 import { invalid } from '../errors.ts';
 
 /** The newest versions stay even if nothing uses them, so that people can look at them. */
 const VERSIONS_KEPT = 5;
-
-/** Oldest first. The original is among them only while it has its data. */
-export function versionsOf(view: ReadView, kind: DataKind, original: Config): readonly Config[] {
-  return [original, ...view.byName(kind, versionsKey(original.id))]
-    .filter(({ spec }) => spec.data.length > 0)
-    .sort((one, other) => versionNumber(one) - versionNumber(other));
-}
-
-export function newestOf(view: ReadView, kind: DataKind, original: Config): Config {
-  return versionsOf(view, kind, original).at(-1) ?? original;
-}
 
 /** The object as clients see it. A later version is shown as it is. */
 export function shownData(view: ReadView, kind: DataKind, object: Config): Config {

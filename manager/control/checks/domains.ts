@@ -6,6 +6,7 @@ import {
   domainLabelOf,
   domainsOf,
   hasDomains,
+  rulesOf,
   unroutableNetwork,
 } from '../../../shared/model/networks/domains.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
@@ -13,9 +14,10 @@ import { same } from '../../../shared/model/same.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { isContainerTask, isServing } from '../../../shared/model/task.ts';
 import type { ReadView } from '../../store/api.ts';
-import { rivalsFor } from '../../store/routes.ts';
+import { redirectersOf, rivalsFor } from '../../store/routes.ts';
 import { invalid, notSupported } from '../errors.ts';
 import { checkParts, type PartCheck } from './changed_parts.ts';
+import { checkRuleData, domainRuleChecks } from './domain_rules.ts';
 
 export function domainLabelChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
   return [
@@ -25,6 +27,7 @@ export function domainLabelChecks(view: ReadView): readonly PartCheck<ServiceSpe
       (part) => managerUpgradeProblem(view.managers(), 'domains', part),
       notSupported,
     ),
+    ...domainRuleChecks(view),
   ];
 }
 
@@ -57,6 +60,8 @@ export function checkDomains(view: ReadView, spec: ServiceSpec, serviceId: Id): 
       );
     }
   }
+  checkRedirects(view, spec, serviceId);
+  checkRuleData(view, spec, before);
   const portless = domainsOf(spec).find((one) => one.port === 0 && held.get(domainName(one)) !== 0);
   if (portless !== undefined && lacksExposedPort(view, spec, serviceId)) {
     throw invalid(
@@ -71,6 +76,29 @@ export function checkDomains(view: ReadView, spec: ServiceSpec, serviceId: Id): 
     throw invalid(
       'the cluster has no ingress network, so a service with a domain needs an overlay: add one with --network',
     );
+  }
+}
+
+/** A host that redirects does so for all its paths, so no other service can have a part of it. */
+function checkRedirects(view: ReadView, spec: ServiceSpec, serviceId: Id): void {
+  const before = view.get('service', serviceId)?.spec;
+  const served = new Set(before && domainsOf(before).map(({ host }) => host));
+  for (const { host } of domainsOf(spec).filter((one) => !served.has(one.host))) {
+    const rival = redirectersOf(view, host).find(({ id }) => id !== serviceId);
+    if (rival !== undefined) {
+      throw invalid(
+        `${host} redirects to service ${rival.spec.name}: remove it there, or choose another host`,
+      );
+    }
+  }
+  const redirected = new Set(before && rulesOf(before).rules.redirectFrom);
+  for (const host of rulesOf(spec).rules.redirectFrom.filter((one) => !redirected.has(one))) {
+    const rival = view.servicesByHost(host).find(({ id }) => id !== serviceId);
+    if (rival !== undefined) {
+      throw invalid(
+        `${host} cannot redirect, because it belongs to service ${rival.spec.name}: remove it there first`,
+      );
+    }
   }
 }
 

@@ -1,20 +1,26 @@
 // Keeps what all entry nodes get: the routed services, their certificates and the ACME account. It follows the commits, and
 // builds only the items that a change concerns. It also knows which entry nodes have released a stopping task.
+import { readFront } from '../../../shared/api/front_labels.ts';
 import type { Sliced } from '../../../shared/async/slices.ts';
+import { memo } from '../../../shared/memo.ts';
 import { adjust } from '../../../shared/model/counts.ts';
-import type { Id } from '../../../shared/model/meta.ts';
-import { domainsOf, hasDomains } from '../../../shared/model/networks/domains.ts';
+import type { Id, Labels } from '../../../shared/model/meta.ts';
+import { domainsOf, hasDomains, namedByDomains } from '../../../shared/model/networks/domains.ts';
 import type { EntryItem, RoutedService } from '../../../shared/model/networks/entry.ts';
 import { isUp } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { acmeThumbprint, servedPem } from '../../certificates/served.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
-import { isEntryNode, rivalsFor } from '../../store/routes.ts';
+import { isEntryNode, redirectersOf, rivalsFor } from '../../store/routes.ts';
+import { clusterOf } from '../../store/the_cluster.ts';
 import { routedService } from './routed_service.ts';
 
 const ACCOUNT_ID = 'account';
+const FRONT_ID = 'front';
 const NO_NODES: ReadonlySet<Id> = new Set();
+
+const frontOf = memo((labels: Labels) => readFront(labels).front);
 
 export interface EntryItemsDependencies {
   readonly store: { readonly view: ReadView };
@@ -124,7 +130,8 @@ export class EntryItems {
     const wasEmpty = this.items.size === 0;
     yield* emptied(this.stale.services, (serviceId) => this.buildService(serviceId));
     yield* emptied(this.stale.hosts, (host) => this.buildCertificate(host));
-    const isUsed = this.items.size > Number(this.items.has(ACCOUNT_ID));
+    const isUsed = this.items.size > Number(this.items.has(ACCOUNT_ID)) + Number(this.items.has(FRONT_ID));
+    this.buildFront(isUsed);
     const thumbprint = isUsed ? acmeThumbprint(this.view) : '';
     this.put(ACCOUNT_ID, thumbprint === '' ? undefined : { kind: 'account', id: ACCOUNT_ID, thumbprint });
     if (!isUsed) {
@@ -148,6 +155,12 @@ export class EntryItems {
       case 'cluster':
         this.markNodes();
         return;
+      case 'secret':
+      case 'config':
+        for (const { id } of this.view.servicesByRuleData(change.table, change.object.spec.name)) {
+          this.stale.services.add(id);
+        }
+        return;
       case 'certificate':
         this.stale.hosts.add(change.object.id);
         return;
@@ -159,8 +172,13 @@ export class EntryItems {
   private markDomains({ id, spec }: Service): void {
     for (const domain of domainsOf(spec)) {
       this.stale.services.add(id);
-      this.stale.hosts.add(domain.host);
       for (const rival of rivalsFor(this.view, domain, id)) {
+        this.stale.services.add(rival.id);
+      }
+    }
+    for (const host of namedByDomains(spec).hosts) {
+      this.stale.hosts.add(host);
+      for (const rival of redirectersOf(this.view, host)) {
         this.stale.services.add(rival.id);
       }
     }
@@ -212,6 +230,12 @@ export class EntryItems {
         this.dependencies.onNetwork(networkId);
       }
     }
+  }
+
+  private buildFront(isUsed: boolean): void {
+    const front = frontOf(clusterOf(this.view)?.spec.labels ?? {});
+    const isSent = isUsed && front.trusted.length > 0;
+    this.put(FRONT_ID, isSent ? { kind: 'front', id: FRONT_ID, front } : undefined);
   }
 
   private buildCertificate(host: string): void {

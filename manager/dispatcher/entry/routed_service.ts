@@ -9,7 +9,8 @@ import {
 import type { Service } from '../../../shared/model/service.ts';
 import { isContainerTask, isTerminal } from '../../../shared/model/task.ts';
 import type { ReadView } from '../../store/api.ts';
-import { routesOf, wayTo } from '../../store/routes.ts';
+import { enforcedRules } from '../../store/domain_rules.ts';
+import { redirectsOf, routesOf, wayTo } from '../../store/routes.ts';
 import { isPlaced } from '../views/task_endpoint.ts';
 
 /** @param avoided nodes whose hosts do not answer probes */
@@ -22,11 +23,15 @@ export function routedService(view: ReadView, service: Service, avoided: Readonl
     groups.set(key, group);
   }
   const placed = view.tasksByService(service.id).filter(isContainerTask).filter(isPlaced);
+  const rules = enforcedRules(view, service);
+  const redirects = redirectsOf(view, service);
   return {
     kind: 'service',
     id: service.id,
     name: service.spec.name,
     groups: [...groups.values()],
+    ...(rules && { rules }),
+    ...(redirects.length > 0 && { redirects }),
     networkIds: [...new Set(placed.flatMap((task) => wayTo(view, task)?.networkId ?? []))].sort(),
     leaving: placed
       .filter(({ desiredState }) => isTerminal(desiredState))

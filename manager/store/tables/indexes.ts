@@ -2,7 +2,7 @@
 // transaction finds its own writes too.
 import { domainName } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
-import { domainsOf, hasDomains } from '../../../shared/model/networks/domains.ts';
+import { domainsOf, hasDomains, namedByDomains } from '../../../shared/model/networks/domains.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { isSettled } from '../../../shared/model/operation.ts';
@@ -23,6 +23,11 @@ export const ANY_DOMAIN = '*';
 
 /** The name of every operation for which something is left to do. The scheduler asks for these, and most have ended. */
 export const UNSETTLED = '.unsettled';
+
+/** The rules of domains know a secret or a config by its name. No id has a slash. */
+export function ruleDataKey(name: string): string {
+  return `rule/${name}`;
+}
 
 /** The key of the port index. */
 export function portKey(port: Pick<PortConfig, 'protocol' | 'published'>): string {
@@ -54,15 +59,19 @@ export const INDEXES: TableIndexes = {
     network: networksOfService,
     data: dataOfService,
     domain: ({ spec }) => (hasDomains(spec) ? [ANY_DOMAIN, ...domainsOf(spec).map(domainName)] : []),
-    hostname: ({ spec }) => [...new Set(domainsOf(spec).map(({ host }) => host))],
-    secret: (service) =>
-      containersOf(service)
+    hostname: ({ spec }) => namedByDomains(spec).hosts,
+    secret: (service) => [
+      ...containersOf(service)
         .flatMap(({ secrets }) => secrets)
         .map((reference) => reference.originalId ?? reference.secretId),
-    config: (service) =>
-      containersOf(service)
+      ...namedByDomains(service.spec).secrets.map(ruleDataKey),
+    ],
+    config: (service) => [
+      ...containersOf(service)
         .flatMap(({ configs }) => configs)
         .map((reference) => reference.originalId ?? reference.configId),
+      ...namedByDomains(service.spec).configs.map(ruleDataKey),
+    ],
   },
   task: {
     service: serviceOfTask,

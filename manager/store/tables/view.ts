@@ -7,7 +7,7 @@ import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { Volume } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView, TableName, Tables } from '../api.ts';
-import { ANY_DOMAIN, portKey } from './indexes.ts';
+import { ANY_DOMAIN, portKey, ruleDataKey } from './indexes.ts';
 import type { Source } from './source.ts';
 import type { TaskCounts } from './task_counts.ts';
 
@@ -91,6 +91,10 @@ export class View implements ReadView {
 
   servicesByConfig(configId: Id): readonly Service[] {
     return this.source.lookup('service', 'config', configId);
+  }
+
+  servicesByRuleData(kind: 'secret' | 'config', name: string): readonly Service[] {
+    return this.source.lookup('service', kind, ruleDataKey(name));
   }
 
   servicesByData(name: string): readonly Service[] {

@@ -36,6 +36,11 @@ export const NO_RULES: DomainRules = {
   isLogged: true,
 };
 
+/** A proxy that knows no rules must not serve such a service. It would admit everybody, or send requests in a wrong form. */
+export function needsRules({ logins, allowed, stripsPrefix, protocol }: DomainRules): boolean {
+  return logins !== undefined || allowed !== undefined || stripsPrefix || protocol !== 'http';
+}
+
 /** All requests for `host` get 308 to the same path and query at `to`. */
 export interface Redirect {
   readonly host: string;

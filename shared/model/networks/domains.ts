@@ -1,6 +1,7 @@
-// The domains of a service, and the port at which each of its tasks serves them.
+// The domains of a service with their rules, and the port at which each of its tasks serves them.
 import { type Domain, DOMAIN_LABEL, domainName, readDomains } from '../../api/domain_label.ts';
-import { memo, memoOfText } from '../../memo.ts';
+import { readRules, type RulesReading } from '../../api/domain_rule_labels.ts';
+import { memo, memoOfText, memoWith } from '../../memo.ts';
 import { same } from '../same.ts';
 import type { Service, ServiceSpec } from '../service.ts';
 import type { ContainerTask } from '../task.ts';
@@ -14,6 +15,8 @@ const domainsIn = memoOfText(REMEMBERED_LENGTH, (label) => readDomains(label).do
 const portsByName = memo(
   (domains: readonly Domain[]) => new Map(domains.map((domain) => [domainName(domain), domain.port])),
 );
+
+const rulesIn = memoWith(readRules);
 
 /** The service's own label wins. `docker stack deploy` puts the `labels` of a compose file on the containers. */
 export function domainLabelOf({ labels, task }: Labelled): string {
@@ -33,6 +36,29 @@ export function domainsOf(spec: Labelled): readonly Domain[] {
 
 export function hasDomains(spec: Labelled): boolean {
   return domainsOf(spec).length > 0;
+}
+
+export function rulesOf({ labels, task }: Labelled): RulesReading {
+  return rulesIn(labels, task.container.labels);
+}
+
+/** What the domain labels of a spec name, each once. The hosts include those that redirect. */
+export function namedByDomains(
+  spec: Labelled,
+): Readonly<Record<'secrets' | 'configs' | 'hosts', readonly string[]>> {
+  const { login, page, redirectFrom } = rulesOf(spec).rules;
+  const hosts = domainsOf(spec).map(({ host }) => host);
+  return {
+    secrets: login === '' ? [] : [login],
+    configs: page === '' ? [] : [page],
+    hosts: hosts.length === 0 ? [] : [...new Set([...hosts, ...redirectFrom])],
+  };
+}
+
+/** True if a proxy that knows no rules would admit people whom the labels keep out. */
+export function isProtected(spec: Labelled): boolean {
+  const { rules, problems } = rulesOf(spec);
+  return rules.login !== '' || rules.allowed.length > 0 || problems.some(({ closes }) => closes);
 }
 
 /** The spec of the task's service when the task was made. */

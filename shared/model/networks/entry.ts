@@ -2,6 +2,7 @@
 import { DEFAULT_STOP_GRACE_MS } from '../container.ts';
 import type { Id } from '../meta.ts';
 import type { ContainerTask } from '../task.ts';
+import type { DomainRules, Front, Redirect } from './domain_rules.ts';
 
 /** A websocket never ends, so a long grace period would be spent twice at every stop. */
 const LONGEST_REQUEST_WAIT_MS = 30_000;
@@ -29,6 +30,10 @@ export interface RoutedService {
   readonly id: Id;
   readonly name: string;
   readonly groups: readonly RouteGroup[];
+  /** Absent: `NO_RULES`. */
+  readonly rules?: DomainRules;
+  /** Absent: none. */
+  readonly redirects?: readonly Redirect[];
   /** The overlays by which the proxy reaches the tasks, also those that start or stop. */
   readonly networkIds: readonly Id[];
   /** Tasks whose stop waits until every entry node has released them. */
@@ -38,6 +43,7 @@ export interface RoutedService {
 /** Ids are unique among all kinds. */
 export type EntryItem =
   | RoutedService
+  | { readonly kind: 'front'; readonly id: string; readonly front: Front }
   | { readonly kind: 'certificate'; readonly id: string; readonly host: string; readonly pem: string }
   | { readonly kind: 'account'; readonly id: string; readonly thumbprint: string };
 

@@ -68,6 +68,7 @@ import type { EngineDescription as _skein_v1_EngineDescription, EngineDescriptio
 import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _skein_v1_EnginePlugin__Output } from './skein/v1/EnginePlugin.ts';
 import type { EntryAccount as _skein_v1_EntryAccount, EntryAccount__Output as _skein_v1_EntryAccount__Output } from './skein/v1/EntryAccount.ts';
 import type { EntryCertificate as _skein_v1_EntryCertificate, EntryCertificate__Output as _skein_v1_EntryCertificate__Output } from './skein/v1/EntryCertificate.ts';
+import type { EntryFront as _skein_v1_EntryFront, EntryFront__Output as _skein_v1_EntryFront__Output } from './skein/v1/EntryFront.ts';
 import type { EntryItem as _skein_v1_EntryItem, EntryItem__Output as _skein_v1_EntryItem__Output } from './skein/v1/EntryItem.ts';
 import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _skein_v1_ExpectedData__Output } from './skein/v1/ExpectedData.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
@@ -171,7 +172,10 @@ import type { RootRotation as _skein_v1_RootRotation, RootRotation__Output as _s
 import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v1_RouteGroup__Output } from './skein/v1/RouteGroup.ts';
 import type { RouteName as _skein_v1_RouteName, RouteName__Output as _skein_v1_RouteName__Output } from './skein/v1/RouteName.ts';
 import type { RouteReplica as _skein_v1_RouteReplica, RouteReplica__Output as _skein_v1_RouteReplica__Output } from './skein/v1/RouteReplica.ts';
+import type { RouteRules as _skein_v1_RouteRules, RouteRules__Output as _skein_v1_RouteRules__Output } from './skein/v1/RouteRules.ts';
 import type { RoutedService as _skein_v1_RoutedService, RoutedService__Output as _skein_v1_RoutedService__Output } from './skein/v1/RoutedService.ts';
+import type { RuleHeader as _skein_v1_RuleHeader, RuleHeader__Output as _skein_v1_RuleHeader__Output } from './skein/v1/RuleHeader.ts';
+import type { RuleList as _skein_v1_RuleList, RuleList__Output as _skein_v1_RuleList__Output } from './skein/v1/RuleList.ts';
 import type { SavedJob as _skein_v1_SavedJob, SavedJob__Output as _skein_v1_SavedJob__Output } from './skein/v1/SavedJob.ts';
 import type { SavedName as _skein_v1_SavedName, SavedName__Output as _skein_v1_SavedName__Output } from './skein/v1/SavedName.ts';
 import type { ScheduleStatus as _skein_v1_ScheduleStatus, ScheduleStatus__Output as _skein_v1_ScheduleStatus__Output } from './skein/v1/ScheduleStatus.ts';
@@ -303,6 +307,7 @@ export interface ProtoGrpcType {
       EnginePlugin: MessageTypeDefinition<_skein_v1_EnginePlugin, _skein_v1_EnginePlugin__Output>
       EntryAccount: MessageTypeDefinition<_skein_v1_EntryAccount, _skein_v1_EntryAccount__Output>
       EntryCertificate: MessageTypeDefinition<_skein_v1_EntryCertificate, _skein_v1_EntryCertificate__Output>
+      EntryFront: MessageTypeDefinition<_skein_v1_EntryFront, _skein_v1_EntryFront__Output>
       EntryItem: MessageTypeDefinition<_skein_v1_EntryItem, _skein_v1_EntryItem__Output>
       ExpectedData: MessageTypeDefinition<_skein_v1_ExpectedData, _skein_v1_ExpectedData__Output>
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
@@ -425,7 +430,10 @@ export interface ProtoGrpcType {
       RouteGroup: MessageTypeDefinition<_skein_v1_RouteGroup, _skein_v1_RouteGroup__Output>
       RouteName: MessageTypeDefinition<_skein_v1_RouteName, _skein_v1_RouteName__Output>
       RouteReplica: MessageTypeDefinition<_skein_v1_RouteReplica, _skein_v1_RouteReplica__Output>
+      RouteRules: MessageTypeDefinition<_skein_v1_RouteRules, _skein_v1_RouteRules__Output>
       RoutedService: MessageTypeDefinition<_skein_v1_RoutedService, _skein_v1_RoutedService__Output>
+      RuleHeader: MessageTypeDefinition<_skein_v1_RuleHeader, _skein_v1_RuleHeader__Output>
+      RuleList: MessageTypeDefinition<_skein_v1_RuleList, _skein_v1_RuleList__Output>
       RunCause: EnumTypeDefinition
       RunState: EnumTypeDefinition
       SavedForm: EnumTypeDefinition

@@ -1,5 +1,5 @@
 // Simulates the user of versions: it changes a secret and a config, updates their service, and rolls it back.
-import { newestOf } from '../../../manager/control/calls/data_versions.ts';
+import { newestOf } from '../../../manager/store/data_versions.ts';
 import { DEFAULT_UPDATE } from '../../../shared/model/update_config.ts';
 import type { ReadView } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';

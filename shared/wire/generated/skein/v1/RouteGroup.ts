@@ -7,10 +7,14 @@ export interface RouteGroup {
   'names'?: (_skein_v1_RouteName)[];
   'port'?: (number);
   'replicas'?: (_skein_v1_RouteReplica)[];
+  'guardedReplicas'?: (_skein_v1_RouteReplica)[];
+  'redirectTo'?: (string);
 }
 
 export interface RouteGroup__Output {
   'names': (_skein_v1_RouteName__Output)[];
   'port': (number);
   'replicas': (_skein_v1_RouteReplica__Output)[];
+  'guardedReplicas': (_skein_v1_RouteReplica__Output)[];
+  'redirectTo': (string);
 }

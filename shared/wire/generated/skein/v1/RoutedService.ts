@@ -2,12 +2,15 @@
 
 import type { RouteGroup as _skein_v1_RouteGroup, RouteGroup__Output as _skein_v1_RouteGroup__Output } from '../../skein/v1/RouteGroup.ts';
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from '../../skein/v1/LeavingReplica.ts';
+import type { RouteRules as _skein_v1_RouteRules, RouteRules__Output as _skein_v1_RouteRules__Output } from '../../skein/v1/RouteRules.ts';
 
 export interface RoutedService {
   'name'?: (string);
   'groups'?: (_skein_v1_RouteGroup)[];
   'networkIds'?: (string)[];
   'leaving'?: (_skein_v1_LeavingReplica)[];
+  'rules'?: (_skein_v1_RouteRules | null);
+  '_rules'?: "rules";
 }
 
 export interface RoutedService__Output {
@@ -15,4 +18,6 @@ export interface RoutedService__Output {
   'groups': (_skein_v1_RouteGroup__Output)[];
   'networkIds': (string)[];
   'leaving': (_skein_v1_LeavingReplica__Output)[];
+  'rules'?: (_skein_v1_RouteRules__Output | null);
+  '_rules'?: "rules";
 }

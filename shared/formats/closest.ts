@@ -12,7 +12,7 @@ export function closest(word: string, names: readonly string[]): string | undefi
 }
 
 /** Levenshtein's distance. */
-function changes(a: string, b: string): number {
+export function changes(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_value, index) => index);
   for (const [i, letter] of [...a].entries()) {
     const next = [i + 1];
