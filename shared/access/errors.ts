@@ -32,17 +32,16 @@ export function outsideStacks({ name, stacks }: GrantSpec, what: string, stack: 
 }
 
 /** @param what such as "service shop_web binds /srv/shop" */
-export function needsAllowance(
-  { name }: GrantSpec,
-  what: string,
-  { stack, kind, value }: Allowance,
-): SkeinError {
-  const thing = value === '' ? kind : `${kind}=${value}`;
+export function needsAllowance({ name }: GrantSpec, what: string, allowance: Allowance): SkeinError {
   return new SkeinError(
     'denied',
     'needs-allowance',
-    `${what}, which ${name} may not use. An admin can allow it: skein access allow ${shellWord(stack)} ${shellWord(thing)}`,
+    `${what}, which ${name} may not use. An admin can allow it: ${allowCommand(allowance)}`,
   );
+}
+
+export function allowCommand({ stack, kind, value }: Allowance): string {
+  return `skein access allow ${shellWord(stack)} ${shellWord(value === '' ? kind : `${kind}=${value}`)}`;
 }
 
 /** An admin pastes the command, and a user with fewer rights has chosen the text. */

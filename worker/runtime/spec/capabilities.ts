@@ -1,24 +1,6 @@
 // The Linux capabilities of a container: Docker's default set, with the changes of the spec.
-import { CAPABILITIES, capabilityOf } from '../../../shared/container/capabilities.ts';
+import { CAPABILITIES, capabilityOf, DEFAULT_CAPABILITIES } from '../../../shared/container/capabilities.ts';
 import { badSpec } from '../errors.ts';
-
-/** Docker's default set. */
-export const DEFAULT_CAPABILITIES: readonly string[] = [
-  'CAP_AUDIT_WRITE',
-  'CAP_CHOWN',
-  'CAP_DAC_OVERRIDE',
-  'CAP_FOWNER',
-  'CAP_FSETID',
-  'CAP_KILL',
-  'CAP_MKNOD',
-  'CAP_NET_BIND_SERVICE',
-  'CAP_NET_RAW',
-  'CAP_SETFCAP',
-  'CAP_SETGID',
-  'CAP_SETPCAP',
-  'CAP_SETUID',
-  'CAP_SYS_CHROOT',
-];
 
 /**
  * The sorted set of a container's capabilities.
