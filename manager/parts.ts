@@ -144,7 +144,11 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),
     new CertificateKeeper(loop('certificates')),
-    new Orderer({ ...loop('acme'), connect: (settings, signal) => connectAcme(clock, settings, signal) }),
+    new Orderer({
+      ...loop('acme'),
+      connect: (settings, signal) => connectAcme(clock, settings, signal),
+      tokensAt: (nodeId) => dispatcher.sessions.get(nodeId)?.tokens ?? [],
+    }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
     ...(dependencies.alerting
       ? [new AlertWatcher({ ...loop('alerts'), ...dependencies.alerting, volumes })]

@@ -1,6 +1,7 @@
 // Reads from the store what the entry nodes serve, and which CA is set up.
 import { type AcmeSettings, acmeSettings } from '../../shared/api/https_labels.ts';
 import { ISSUERS_ID } from '../../shared/model/certificate.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import { same } from '../../shared/model/same.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
@@ -14,6 +15,11 @@ export function servedPem(view: ReadView, host: string): string | undefined {
 /** Empty without an ACME account. */
 export function acmeThumbprint(view: ReadView): string {
   return view.get('issuers', ISSUERS_ID)?.account?.thumbprint ?? '';
+}
+
+/** Whether tokens and the CA's advice may be stored. A manager that has just joined has been checked at its join. */
+export function managersKnowChallenges(view: ReadView): boolean {
+  return view.managers().every((node) => node.description === undefined || hasFeature(node, 'domain-rules'));
 }
 
 export function settingsOf(view: ReadView): AcmeSettings | undefined {

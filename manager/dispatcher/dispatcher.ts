@@ -350,6 +350,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         leaderState.facts.note(session, { encryption: message.encryption });
         return;
       case 'proxy':
+        session.tokens = message.tokens ?? [];
         leaderState.facts.note(session, { proxy: message.proxy ?? 'off' });
         return;
       case 'released':

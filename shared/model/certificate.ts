@@ -13,6 +13,8 @@ export interface IssuedCertificate extends CertificateFacts {
   readonly directory: string;
   /** The chain, then the key. */
   readonly pem: string;
+  /** A time in the window that the CA advises (RFC 9773). */
+  readonly renewAt?: number;
 }
 
 /** A checked copy from a secret, so that no reader has to parse it. */
@@ -28,6 +30,10 @@ export interface OpenOrder {
   readonly thumbprint: string;
   readonly url: string;
   readonly keyPem: string;
+  /** Of its challenge over HTTP, which the entry nodes answer. */
+  readonly token?: string;
+  /** Why it is proven over HTTP although a DNS hook is set up. */
+  readonly dnsProblem?: string;
 }
 
 export interface AcmeFailure {
@@ -39,6 +45,8 @@ export interface AcmeFailure {
   readonly isImposed: boolean;
   /** A digest of the ACME settings. With other settings the failure no longer counts. */
   readonly settings: string;
+  /** The CA has not accepted the TXT record, so the next order tries HTTP. */
+  readonly isDnsRefused?: boolean;
 }
 
 export interface Certificate {
@@ -60,10 +68,28 @@ export interface AcmeAccount {
   readonly email: string;
   readonly url: string;
   readonly keyPem: string;
-  /** Of the public key (RFC 7638). With it, a proxy answers every challenge. */
+  /** Of the public key (RFC 7638). A proxy needs it to answer a challenge. */
   readonly thumbprint: string;
   /** When the account has its whole allowance of new orders again. */
   readonly restedAt: number;
+  /** The key id of the external account that it is bound to. */
+  readonly bindingId?: string;
+}
+
+/** What users give for ACME, and no answer returns. */
+export interface AcmeKeys {
+  /** For the DNS hook: lines of `KEY=VALUE`. */
+  readonly dns?: string;
+  /** The HMAC key of the external account, in base64url. */
+  readonly binding?: string;
+}
+
+/** A TXT record that may be in the DNS. It is stored before the hook runs, so that any leader can remove it. */
+export interface ChallengeRecord {
+  readonly host: string;
+  /** At the end of any CNAMEs, without the last dot. */
+  readonly name: string;
+  readonly value: string;
 }
 
 /** The id of the only object of its table. */
@@ -77,4 +103,6 @@ export interface Issuers {
   readonly account?: AcmeAccount | undefined;
   /** Why the account could not be opened or changed. */
   readonly failure?: AcmeFailure | undefined;
+  /** At most one for each host, and one for each name. Never empty. */
+  readonly records?: readonly ChallengeRecord[] | undefined;
 }

@@ -1,5 +1,6 @@
 // The one Cluster object: cluster-wide settings, the CA's material and the join tokens.
 import { memo } from '../memo.ts';
+import type { AcmeKeys } from './certificate.ts';
 import type { Annotations, Id, Meta } from './meta.ts';
 import type { NetworkKeyring } from './networks/network_keys.ts';
 import type { ClusterBackups, LostNode } from './volumes/backup.ts';
@@ -117,6 +118,8 @@ export interface Cluster {
   readonly hasCompactLog?: true;
   /** With passwords, so no answer of the API has it. */
   readonly backups?: ClusterBackups;
+  /** No answer has them. */
+  readonly acmeKeys?: AcmeKeys;
   /** Absent when there are none. */
   readonly lostNodes?: readonly LostNode[];
 }

@@ -1,4 +1,5 @@
 // The calls of operators to the managers, as the Engine REST API needs them.
+import type { AcmeKeys } from '../model/certificate.ts';
 import type { Cluster, ClusterSpec, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
 import type { Network, NetworkSpec } from '../model/networks/network.ts';
@@ -89,6 +90,8 @@ export interface ControlService {
       readonly rotateManagerToken: boolean;
       readonly rotateUnlockKey: boolean;
       readonly signingCa?: SigningCa;
+      /** An absent key stays as it is. */
+      readonly acmeKeys?: AcmeKeys;
     },
     context: CallContext,
   ): Promise<Cluster>;

@@ -94,7 +94,12 @@ export type AgentMessage =
     }
   | { readonly kind: 'path'; readonly finding: PathFinding }
   /** Like `released`, only to a leader that has sent entry items. Without `proxy`, the node serves no domain any more. */
-  | { readonly kind: 'proxy'; readonly proxy?: NodeProxy }
+  | {
+      readonly kind: 'proxy';
+      readonly proxy?: NodeProxy;
+      /** Of the challenges that the proxy answers now. Never empty. */
+      readonly tokens?: readonly string[];
+    }
   /** This node's proxy is done with these stopping tasks. */
   | { readonly kind: 'released'; readonly taskIds: readonly Id[] }
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../shared/log.ts';
-import type { RoutedService } from '../../shared/model/networks/entry.ts';
+import type { EntryItem, RoutedService } from '../../shared/model/networks/entry.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { EntryNode } from './entry_node.ts';
@@ -109,4 +109,16 @@ it('serves on beside a network that fails, reports it, and retries', async () =>
     { proxy: { problem: 'the proxy cannot reach service web: refused' } },
     { proxy: { problem: '' } },
   ]);
+});
+
+it('reports a token only when the proxy has taken it', async () => {
+  const { clock, node, failing, leader } = world();
+  const account = { kind: 'account', id: 'account', thumbprint: 'thumb', tokens: ['open'] } as const;
+  failing.add('apply 1');
+  node.assign(new Map<string, EntryItem>([...items(), ['account', account]]), leader);
+  await clock.advance(100);
+  expect(leader.sent.at(-1)).not.toHaveProperty('tokens');
+  failing.clear();
+  await clock.advance(5_000);
+  expect(leader.sent.at(-1)).toHaveProperty('tokens', ['open']);
 });

@@ -17,6 +17,7 @@ import { proxyPlan } from './proxy_plan.ts';
 const RETRY_MS = 1_000;
 /** Hundreds of tasks may stop together, and a session takes only 200 messages a second. */
 const REPORT_GAP_MS = 25;
+const NO_PROXY: AgentMessage = { kind: 'proxy' };
 
 export interface EntryNodeDependencies {
   readonly clock: Clock;
@@ -43,7 +44,9 @@ export class EntryNode {
   private session: EntrySession | undefined;
   /** Of the last pass. Undefined without domains. */
   private outcome: NodeProxy | undefined;
-  private told: NodeProxy | undefined;
+  /** Of the challenges in the last plan that the proxy has taken. */
+  private tokens: readonly string[] = [];
+  private told: AgentMessage = NO_PROXY;
   private retry: Timer | undefined;
 
   constructor(dependencies: EntryNodeDependencies) {
@@ -61,7 +64,7 @@ export class EntryNode {
   assign(items: ReadonlyMap<string, EntryItem>, session: EntrySession): void {
     if (session !== this.session) {
       this.session = items.size > 0 ? session : undefined;
-      this.told = undefined;
+      this.told = NO_PROXY;
       for (const [taskId, state] of this.leaving) {
         this.leaving.set(taskId, state === 'told' ? 'idle' : state);
       }
@@ -110,6 +113,7 @@ export class EntryNode {
     const plan = proxyPlan(items, await network.open());
     const problem = await this.reach(services.filter((service) => !this.reached.has(service)));
     await proxy.apply(plan);
+    this.tokens = plan.tokens ?? [];
     this.outcome = { problem: problem ?? portProblem(network.takenPort), thumbprint: plan.thumbprint };
     this.followLeaving(services.flatMap(({ leaving }) => leaving));
     await network.retain(new Set(services.flatMap(({ networkIds }) => networkIds)));
@@ -178,9 +182,13 @@ export class EntryNode {
       ...(status.state === 'failing' && { problem: status.problem }),
       ...(status.state === 'failing' && !status.servesRest && { thumbprint: '' }),
     };
-    if (!same(proxy, this.told)) {
-      this.told = proxy;
-      this.session?.send({ kind: 'proxy', ...(proxy && { proxy }) });
+    const { tokens } = this;
+    const message: AgentMessage = proxy
+      ? { kind: 'proxy', proxy, ...(tokens.length > 0 && { tokens }) }
+      : NO_PROXY;
+    if (!same(message, this.told)) {
+      this.told = message;
+      this.session?.send(message);
     }
     const taskIds = [...this.leaving].flatMap(([taskId, state]) => (state === 'idle' ? taskId : []));
     for (const taskId of taskIds) {

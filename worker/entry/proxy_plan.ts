@@ -31,12 +31,14 @@ const certificateOf = memo(
 );
 
 export function proxyPlan(items: readonly EntryItem[], namespacePath: string): ProxyPlan {
+  const account = items.find((item) => item.kind === 'account');
   return {
     namespacePath,
     routes: items.filter((item) => item.kind === 'service').flatMap(routesOf),
     redirects: items.filter((item) => item.kind === 'service').flatMap(({ redirects = [] }) => redirects),
     front: items.find((item) => item.kind === 'front')?.front ?? NO_FRONT,
     certificates: items.filter((item) => item.kind === 'certificate').map(certificateOf),
-    thumbprint: items.find((item) => item.kind === 'account')?.thumbprint ?? '',
+    thumbprint: account?.thumbprint ?? '',
+    ...(account?.tokens && { tokens: account.tokens }),
   };
 }

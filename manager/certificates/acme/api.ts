@@ -4,8 +4,13 @@ import type { AcmeAccount } from '../../../shared/model/certificate.ts';
 
 export type Login = Pick<AcmeAccount, 'url' | 'keyPem'>;
 
+export interface Challenge {
+  readonly token: string;
+  readonly askForCheck: () => Promise<unknown>;
+}
+
 export type OrderState =
-  | { readonly kind: 'unproven'; readonly askForCheck: () => Promise<unknown> }
+  | { readonly kind: 'unproven'; readonly http: Challenge }
   | { readonly kind: 'busy' }
   | { readonly kind: 'proven'; readonly finalize: (requestPem: string) => Promise<unknown> }
   | { readonly kind: 'issued'; readonly chainPem: string };

@@ -8,12 +8,13 @@ import type {
   IssuedCertificate,
   OpenOrder,
 } from '../../../shared/model/certificate.ts';
-import { isUp } from '../../../shared/model/node.ts';
-import type { ReadView } from '../../store/api.ts';
+import { hasFeature } from '../../../shared/model/features.ts';
+import { isUp, type Node } from '../../../shared/model/node.ts';
 import { entryNodes } from '../../store/routes.ts';
 import { readBundle } from '../bundle.ts';
 import { OrderError } from '../errors.ts';
 import { afterOrder, nextFailure, renewalTime, usesAllowance } from '../policy.ts';
+import { managersKnowChallenges } from '../served.ts';
 import { requestFor } from '../signing.ts';
 import type { AcmeDependencies, AcmeSession } from './session.ts';
 
@@ -77,7 +78,8 @@ export class Attempt {
     });
   }
 
-  private async follow(account: AcmeAccount, { url, keyPem }: OpenOrder): Promise<IssuedCertificate> {
+  private async follow(account: AcmeAccount, order: OpenOrder): Promise<IssuedCertificate> {
+    const { url, keyPem } = order;
     const { session } = this;
     // Some CAs show a challenge as pending while they check it.
     let isCheckAsked = false;
@@ -87,8 +89,12 @@ export class Attempt {
         return this.checked(`${state.chainPem}\n${keyPem}`);
       }
       if (state.kind === 'unproven' && !isCheckAsked) {
-        await this.awaitEntryNodes(account);
-        await session.ask(state.askForCheck).catch(async (error: unknown) => {
+        const token = managersKnowChallenges(this.dependencies.store.view) ? state.http.token : undefined;
+        if (token !== undefined) {
+          await session.changeCertificate(this.stored.id, { order: { ...order, token } });
+        }
+        await this.awaitEntryNodes(account, token);
+        await session.ask(state.http.askForCheck).catch(async (error: unknown) => {
           // The check that an earlier leader asked for may have ended just now.
           if ((await session.ask((ca) => ca.readOrder(account, url))).kind === 'unproven') {
             throw error;
@@ -133,10 +139,10 @@ export class Attempt {
     log.info({ host: stored.id, issuer: issued.issuer }, 'a certificate was issued');
   }
 
-  private async awaitEntryNodes({ thumbprint }: AcmeAccount): Promise<void> {
-    const { store, clock } = this.dependencies;
+  private async awaitEntryNodes({ thumbprint }: AcmeAccount, token?: string): Promise<void> {
+    const { clock } = this.dependencies;
     for (let look = 0; ; look += 1) {
-      const problem = entryProblem(store.view, thumbprint);
+      const problem = entryProblem(this.dependencies, thumbprint, token);
       if (problem === undefined) {
         return;
       }
@@ -149,11 +155,19 @@ export class Attempt {
 }
 
 /** The CA may ask any entry node. One that is down or cannot run its proxy must not stop all renewals. */
-function entryProblem(view: ReadView, thumbprint: string): string | undefined {
-  const nodes = entryNodes(view).filter(isUp);
-  if (!nodes.some(({ proxy }) => proxy?.thumbprint === thumbprint)) {
+function entryProblem(
+  { store, tokensAt }: AcmeDependencies,
+  thumbprint: string,
+  token: string | undefined,
+): string | undefined {
+  const nodes = entryNodes(store.view).filter(isUp);
+  // A node of 1.1.0 answers every token.
+  const answers = (node: Node) =>
+    node.proxy?.thumbprint === thumbprint &&
+    (token === undefined || !hasFeature(node, 'domain-rules') || tokensAt(node.id).includes(token));
+  if (!nodes.some(answers)) {
     return "no entry node can answer the CA's challenge";
   }
-  const late = nodes.find(({ proxy }) => proxy?.thumbprint !== thumbprint && !proxy?.problem);
+  const late = nodes.find((node) => !answers(node) && !node.proxy?.problem);
   return late && `entry node ${late.description?.hostname ?? late.id} cannot answer the CA's challenge yet`;
 }

@@ -121,6 +121,9 @@ async function readOrder(client: Acme.Client, url: string): Promise<OrderState> 
     throw new OrderError('refused', 'the CA offers no check over HTTP: bring the certificate as a secret');
   }
   return challenge.status === 'pending'
-    ? { kind: 'unproven', askForCheck: () => client.completeChallenge(challenge) }
+    ? {
+        kind: 'unproven',
+        http: { token: challenge.token, askForCheck: () => client.completeChallenge(challenge) },
+      }
     : { kind: 'busy' };
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import { OrderError } from '../errors.ts';
 import { acmeThumbprint } from '../served.ts';
 import { DAY, type FakeCa, STEPS } from '../test/fake_ca.ts';
@@ -66,6 +67,40 @@ it('waits for each entry node that can serve', async () => {
   expect(ca.steps).toEqual(['account']);
   await changeNode('slow', { proxy: { problem: '', thumbprint: acmeThumbprint(store.view) } });
   await servedBy('acme');
+});
+
+it('asks for the check only when the entry nodes have the token, also as a new leader', async () => {
+  const { ca, store, clock, behind, route, until, lead, servedBy } = await ordering();
+  const token = () => store.view.get('certificate', HOST)?.order?.token;
+  behind.add('h1');
+  await route();
+  await until(token);
+  await lead();
+  await clock.advance(10_000);
+  expect(ca.count('check')).toBe(0);
+  behind.clear();
+  await servedBy('acme');
+  expect([token(), ca.count('order')]).toEqual([undefined, 1]);
+});
+
+it.each([
+  ['worker', 'token-0'],
+  ['manager', undefined],
+] as const)('awaits no token from a %s of 1.1.0, and stores %s', async (role, stored) => {
+  const { ca, store, behind, route, servedBy } = await ordering();
+  const old = upgraded({ id: 'old', role, proxy: { problem: '', thumbprint: 'account-1' } });
+  const plugins = FEATURE_PLUGINS.filter(({ name }) => name !== 'domain-rules');
+  const description = old.description && {
+    ...old.description,
+    engine: { ...old.description.engine, plugins },
+  };
+  await store.update((tx) => tx.create('node', { ...old, ...(description && { description }) }));
+  behind.add('old');
+  const tokens = new Set<unknown>();
+  ca.hook = (step) => step === 'check' && tokens.add(store.view.get('certificate', HOST)?.order?.token);
+  await route();
+  await servedBy('acme');
+  expect([...tokens]).toEqual([stored]);
 });
 
 it('keeps the back-off for a new leader and a new service, until the user ends it', async () => {

@@ -8,6 +8,7 @@ import {
   ISSUERS_ID,
   type Issuers,
 } from '../../../shared/model/certificate.ts';
+import type { Id } from '../../../shared/model/meta.ts';
 import { once } from '../../../shared/once.ts';
 import type { DueLoopDependencies } from '../../store/loops/due_loop.ts';
 import { OrderError } from '../errors.ts';
@@ -16,6 +17,8 @@ import type { AcmeCa, ConnectAcme } from './api.ts';
 
 export interface AcmeDependencies extends DueLoopDependencies {
   readonly connect: ConnectAcme;
+  /** Of the challenges that this node's proxy answers, as it has told this leader. */
+  readonly tokensAt: (nodeId: Id) => readonly string[];
 }
 
 export class AcmeSession {

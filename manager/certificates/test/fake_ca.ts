@@ -60,7 +60,10 @@ export class FakeCa implements AcmeCa {
       ? { kind: 'proven', finalize: (pem) => this.step('finalize', () => this.sign(order, pem)) }
       : {
           kind: 'unproven',
-          askForCheck: () => this.step('check', () => Object.assign(order, { isProven: true })),
+          http: {
+            token: `token-${url}`,
+            askForCheck: () => this.step('check', () => Object.assign(order, { isProven: true })),
+          },
         };
   }
 

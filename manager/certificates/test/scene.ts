@@ -35,7 +35,11 @@ export async function scene() {
   const ca = new FakeCa(clock);
   const connect = vi.fn(async () => ca);
   const random = seededRandom(3);
-  const dependencies = { store, clock, random, log: silentLogger, connect };
+  /** Nodes whose proxies have not taken the tokens yet. */
+  const behind = new Set<string>();
+  const tokensAt = (nodeId: string) =>
+    behind.has(nodeId) ? [] : [...store.view.all('certificate')].flatMap(({ order }) => order?.token ?? []);
+  const dependencies = { store, clock, random, log: silentLogger, connect, tokensAt };
   let loops: readonly (CertificateKeeper | Orderer)[] = [];
   /** Keys are made in other threads, so time moves only in small steps. */
   const until = (holds: () => unknown) =>
@@ -73,6 +77,7 @@ export async function scene() {
     context,
     ca,
     connect,
+    behind,
     stop,
     lead,
     until,

@@ -147,7 +147,7 @@ function changesRoot(stored: ClusterSpec, { spec, signingCa }: UpdateRequest): b
 }
 
 function visible(cluster: Cluster): Cluster {
-  const { networkKeys: _, backups: _passwords, ...rest } = cluster;
+  const { networkKeys: _, backups: _passwords, acmeKeys: _keys, ...rest } = cluster;
   const { rotation } = cluster.rootCa;
   const rootCa = {
     ...cluster.rootCa,

@@ -143,3 +143,17 @@ it('requests take the encrypted network of a task', async () => {
   }));
   expect(replicasAt(two)).toEqual(['10.0.2.5:80']);
 });
+
+it('entry nodes get the tokens of open challenges, unless a manager is of an earlier release', async () => {
+  const { two, add, edit } = await world();
+  const account = { directory: '', email: '', url: '', keyPem: '', thumbprint: 'thumb', restedAt: 0 };
+  const item = { kind: 'account', id: 'account', thumbprint: 'thumb' };
+  const sent = () => Reflect.get(two.set.get('entry account') ?? {}, 'entry');
+  await add('issuers', { id: 'issuers', meta: NO_META, localRoot: { certPem: '', keyPem: '' }, account });
+  await edit('certificate', 'a.test', () => ({ order: { ...account, token: 'open' } }));
+  expect(sent()).toEqual({ ...item, tokens: ['open'] });
+  await edit('certificate', 'a.test', () => ({ order: undefined }));
+  expect(sent()).toEqual({ ...item, tokens: [] });
+  await edit('node', 'n3', () => ({ role: 'manager' as const }));
+  expect(sent()).toEqual(item);
+});

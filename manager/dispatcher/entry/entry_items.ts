@@ -10,7 +10,7 @@ import type { EntryItem, RoutedService } from '../../../shared/model/networks/en
 import { isUp } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
-import { acmeThumbprint, servedPem } from '../../certificates/served.ts';
+import { acmeThumbprint, managersKnowChallenges, servedPem } from '../../certificates/served.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import { isEntryNode, redirectersOf, rivalsFor } from '../../store/routes.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
@@ -39,6 +39,8 @@ export class EntryItems {
   private readonly networkUses = new Map<Id, number>();
   /** For each stopping task: the entry nodes that have released it. */
   private readonly releases = new Map<Id, Set<Id>>();
+  /** Of the open challenges, by host. */
+  private readonly tokens = new Map<string, string>();
   private readonly avoided = new Set<Id>();
   private readonly stale = { services: new Set<Id>(), hosts: new Set<string>(), nodes: new Set<Id>() };
 
@@ -132,8 +134,7 @@ export class EntryItems {
     yield* emptied(this.stale.hosts, (host) => this.buildCertificate(host));
     const isUsed = this.items.size > Number(this.items.has(ACCOUNT_ID)) + Number(this.items.has(FRONT_ID));
     this.buildFront(isUsed);
-    const thumbprint = isUsed ? acmeThumbprint(this.view) : '';
-    this.put(ACCOUNT_ID, thumbprint === '' ? undefined : { kind: 'account', id: ACCOUNT_ID, thumbprint });
+    this.put(ACCOUNT_ID, isUsed ? this.account() : undefined);
     if (!isUsed) {
       this.nodeIds.clear();
       this.stale.nodes.clear();
@@ -242,6 +243,21 @@ export class EntryItems {
     const id = `certificate ${host}`;
     const pem = this.view.servicesByHost(host).length > 0 ? servedPem(this.view, host) : undefined;
     this.put(id, pem === undefined ? undefined : { kind: 'certificate', id, host, pem });
+    const token = pem === undefined ? undefined : this.view.get('certificate', host)?.order?.token;
+    if (token === undefined) {
+      this.tokens.delete(host);
+    } else {
+      this.tokens.set(host, token);
+    }
+  }
+
+  private account(): EntryItem | undefined {
+    const thumbprint = acmeThumbprint(this.view);
+    if (thumbprint === '') {
+      return undefined;
+    }
+    const tokens = managersKnowChallenges(this.view) && [...this.tokens.values()];
+    return { kind: 'account', id: ACCOUNT_ID, thumbprint, ...(tokens && { tokens }) };
   }
 
   private put(id: string, item: EntryItem | undefined): void {

@@ -48,6 +48,8 @@ export class Session {
   readonly marks = new Marks();
   /** Versions of views that the node's kernel matches. */
   readonly applied = new Map<Id, number>();
+  /** Of the ACME challenges that the node's proxy answers. Not stored, because each order would write every node twice. */
+  tokens: readonly string[] = [];
   /** True once the node is ready in the store. Before, only `registered` is sent. */
   isReady = false;
   /** The node has left the cluster, or its machine stops. */

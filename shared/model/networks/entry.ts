@@ -45,7 +45,13 @@ export type EntryItem =
   | RoutedService
   | { readonly kind: 'front'; readonly id: string; readonly front: Front }
   | { readonly kind: 'certificate'; readonly id: string; readonly host: string; readonly pem: string }
-  | { readonly kind: 'account'; readonly id: string; readonly thumbprint: string };
+  | {
+      readonly kind: 'account';
+      readonly id: string;
+      readonly thumbprint: string;
+      /** Of the open challenges. Absent while a manager is of 1.1.0: the proxy answers all. */
+      readonly tokens?: readonly string[];
+    };
 
 /** How long the requests of a task may go on before its stop signal. */
 export function requestWaitMs({ spec }: ContainerTask): number {

@@ -1,5 +1,6 @@
 // Codecs of what operators ask of the managers.
 import type { ControlService, Filters, ListRequest, Page, Reference } from '../../protocol/control.ts';
+import { decodeAcmeKeys, encodeAcmeKeys } from '../objects/certificate.ts';
 import { decodeClusterSpec, encodeClusterSpec } from '../objects/cluster.ts';
 import { enumCodec, integer, required, decodeDuration, encodeDuration } from '../fields.ts';
 import type { ListRequest__Output } from '../generated/skein/v1/ListRequest.ts';
@@ -97,6 +98,7 @@ export const updateClusterRequest = bytesCodec(
     rotateManagerToken: request.rotateManagerToken,
     rotateUnlockKey: request.rotateUnlockKey,
     signingCa: request.signingCa,
+    acmeKeys: request.acmeKeys && encodeAcmeKeys(request.acmeKeys),
   }),
   (wire): RequestOf<'updateCluster'> => ({
     version: integer(wire.version, 'UpdateClusterRequest.version'),
@@ -104,6 +106,7 @@ export const updateClusterRequest = bytesCodec(
     rotateWorkerToken: wire.rotateWorkerToken,
     rotateManagerToken: wire.rotateManagerToken,
     rotateUnlockKey: wire.rotateUnlockKey,
+    ...(wire.acmeKeys && { acmeKeys: decodeAcmeKeys(wire.acmeKeys) }),
     ...(wire.signingCa
       ? { signingCa: { certPem: wire.signingCa.certPem, keyPem: wire.signingCa.keyPem } }
       : {}),

@@ -82,7 +82,7 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
     case 'path':
       return { ...NOTHING_OF_AGENT, path: { isEmptyFolder: false, ...message.finding } };
     case 'proxy':
-      return { ...NOTHING_OF_AGENT, proxy: { proxy: message.proxy } };
+      return { ...NOTHING_OF_AGENT, proxy: { proxy: message.proxy, tokens: message.tokens ?? [] } };
     case 'released':
       return { ...NOTHING_OF_AGENT, released: { taskIds: message.taskIds } };
     case 'address-claims':
@@ -133,10 +133,11 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
       return { kind: 'path', finding: { path, exists, dataId, ...(isEmptyFolder && { isEmptyFolder }) } };
     }
     case 'proxy': {
-      const { proxy } = required(wire.proxy, 'AgentMessage.proxy');
+      const { proxy, tokens } = required(wire.proxy, 'AgentMessage.proxy');
       return {
         kind: 'proxy',
         ...(proxy && { proxy: { problem: proxy.problem, thumbprint: proxy.thumbprint } }),
+        ...(tokens.length > 0 && { tokens }),
       };
     }
     case 'released':

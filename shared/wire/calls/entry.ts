@@ -19,7 +19,10 @@ export const entryItemToBytes = memo((item: EntryItem) =>
     ...(item.kind === 'front' && { service: NO_SERVICE }),
     front: item.kind === 'front' ? item.front : undefined,
     certificate: item.kind === 'certificate' ? item : undefined,
-    account: item.kind === 'account' ? item : undefined,
+    account:
+      item.kind === 'account'
+        ? { thumbprint: item.thumbprint, open: item.tokens && { tokens: item.tokens } }
+        : undefined,
   }),
 );
 
@@ -30,7 +33,8 @@ export function entryItemFromBytes(bytes: Uint8Array): EntryItem {
     return { kind: 'certificate', id, host: wire.certificate.host, pem: wire.certificate.pem };
   }
   if (wire.account) {
-    return { kind: 'account', id, thumbprint: wire.account.thumbprint };
+    const { thumbprint, open } = wire.account;
+    return { kind: 'account', id, thumbprint, ...(open && { tokens: open.tokens }) };
   }
   if (wire.front) {
     const { trusted, speaksProxyProtocol } = wire.front;

@@ -4,6 +4,7 @@ import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-load
 import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from './skein/v1/AccessRecord.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
+import type { AcmeKeys as _skein_v1_AcmeKeys, AcmeKeys__Output as _skein_v1_AcmeKeys__Output } from './skein/v1/AcmeKeys.ts';
 import type { Alert as _skein_v1_Alert, Alert__Output as _skein_v1_Alert__Output } from './skein/v1/Alert.ts';
 import type { AlertChannel as _skein_v1_AlertChannel, AlertChannel__Output as _skein_v1_AlertChannel__Output } from './skein/v1/AlertChannel.ts';
 import type { AlertChannelSpec as _skein_v1_AlertChannelSpec, AlertChannelSpec__Output as _skein_v1_AlertChannelSpec__Output } from './skein/v1/AlertChannelSpec.ts';
@@ -37,6 +38,7 @@ import type { BroughtCertificate as _skein_v1_BroughtCertificate, BroughtCertifi
 import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaConfig__Output } from './skein/v1/CaConfig.ts';
 import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, CancelOperationRequest__Output as _skein_v1_CancelOperationRequest__Output } from './skein/v1/CancelOperationRequest.ts';
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
+import type { ChallengeRecord as _skein_v1_ChallengeRecord, ChallengeRecord__Output as _skein_v1_ChallengeRecord__Output } from './skein/v1/ChallengeRecord.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterEvent as _skein_v1_ClusterEvent, ClusterEvent__Output as _skein_v1_ClusterEvent__Output } from './skein/v1/ClusterEvent.ts';
@@ -241,6 +243,7 @@ export interface ProtoGrpcType {
       AccessRole: EnumTypeDefinition
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
       AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>
+      AcmeKeys: MessageTypeDefinition<_skein_v1_AcmeKeys, _skein_v1_AcmeKeys__Output>
       Alert: MessageTypeDefinition<_skein_v1_Alert, _skein_v1_Alert__Output>
       AlertChannel: MessageTypeDefinition<_skein_v1_AlertChannel, _skein_v1_AlertChannel__Output>
       AlertChannelKind: EnumTypeDefinition
@@ -278,6 +281,7 @@ export interface ProtoGrpcType {
       CaConfig: MessageTypeDefinition<_skein_v1_CaConfig, _skein_v1_CaConfig__Output>
       CancelOperationRequest: MessageTypeDefinition<_skein_v1_CancelOperationRequest, _skein_v1_CancelOperationRequest__Output>
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
+      ChallengeRecord: MessageTypeDefinition<_skein_v1_ChallengeRecord, _skein_v1_ChallengeRecord__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterEvent: MessageTypeDefinition<_skein_v1_ClusterEvent, _skein_v1_ClusterEvent__Output>

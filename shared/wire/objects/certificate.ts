@@ -2,27 +2,31 @@
 import type {
   AcmeAccount,
   AcmeFailure,
+  AcmeKeys,
   Certificate,
   IssuedCertificate,
   Issuers,
+  OpenOrder,
 } from '../../model/certificate.ts';
 import { decodeTime, encodeTime, integer, nonEmpty } from '../fields.ts';
 import type { AcmeAccount__Output } from '../generated/skein/v1/AcmeAccount.ts';
 import type { AcmeFailure__Output } from '../generated/skein/v1/AcmeFailure.ts';
+import type { AcmeKeys__Output } from '../generated/skein/v1/AcmeKeys.ts';
 import type { Certificate__Output } from '../generated/skein/v1/Certificate.ts';
 import type { IssuedCertificate__Output } from '../generated/skein/v1/IssuedCertificate.ts';
 import type { Issuers__Output } from '../generated/skein/v1/Issuers.ts';
+import type { OpenOrder__Output } from '../generated/skein/v1/OpenOrder.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
 
 export function encodeCertificate(certificate: Certificate): Encoded<Certificate__Output> {
-  const { brought, issued, failure, unusedSince } = certificate;
+  const { brought, issued, order, failure, unusedSince } = certificate;
   return {
     id: certificate.id,
     meta: encodeMeta(certificate.meta),
     brought: brought && { ...encodeSigned(brought), secretId: brought.secretId },
-    issued: issued && { ...encodeSigned(issued), directory: issued.directory },
-    order: certificate.order,
+    issued: issued && { ...encodeSigned(issued), directory: issued.directory, renewAtMs: issued.renewAt },
+    order: order && { ...order, token: order.token, dnsProblem: order.dnsProblem },
     failure: failure && encodeFailure(failure),
     isRenewalAsked: certificate.isRenewalAsked,
     unusedSinceUs: unusedSince === undefined ? undefined : encodeTime(unusedSince),
@@ -35,8 +39,8 @@ export function decodeCertificate(wire: Certificate__Output): Certificate {
     id: nonEmpty(wire.id, 'Certificate.id'),
     meta: decodeMeta(wire.meta, 'Certificate'),
     ...(brought && { brought: { ...decodeSigned(brought), secretId: brought.secretId } }),
-    ...(issued && { issued: { ...decodeSigned(issued), directory: issued.directory } }),
-    ...(order && { order: { thumbprint: order.thumbprint, url: order.url, keyPem: order.keyPem } }),
+    ...(issued && { issued: decodeIssued(issued) }),
+    ...(order && { order: decodeOrder(order) }),
     ...(failure && { failure: decodeFailure(failure) }),
     isRenewalAsked: wire.isRenewalAsked,
     ...(typeof unusedSinceUs === 'number' && {
@@ -45,13 +49,15 @@ export function decodeCertificate(wire: Certificate__Output): Certificate {
   };
 }
 
-export function encodeIssuers({ id, meta, localRoot, account, failure }: Issuers): Encoded<Issuers__Output> {
+export function encodeIssuers(issuers: Issuers): Encoded<Issuers__Output> {
+  const { id, meta, localRoot, account, failure, records = [] } = issuers;
   return {
     id,
     meta: encodeMeta(meta),
     localCertPem: localRoot.certPem,
     localKeyPem: localRoot.keyPem,
     account: account && encodeAccount(account),
+    records,
     failure: failure && encodeFailure(failure),
   };
 }
@@ -63,11 +69,43 @@ export function decodeIssuers(wire: Issuers__Output): Issuers {
     localRoot: { certPem: wire.localCertPem, keyPem: wire.localKeyPem },
     ...(wire.account && { account: decodeAccount(wire.account) }),
     ...(wire.failure && { failure: decodeFailure(wire.failure) }),
+    ...(wire.records.length > 0 && {
+      records: wire.records.map(({ host, name, value }) => ({ host, name, value })),
+    }),
   };
 }
 
-type Signed = Omit<IssuedCertificate, 'directory'>;
-type SignedWire = Omit<IssuedCertificate__Output, 'directory'>;
+export function encodeAcmeKeys({ dns, binding }: AcmeKeys): Encoded<AcmeKeys__Output> {
+  return { dns, binding };
+}
+
+export function decodeAcmeKeys({ dns, binding }: AcmeKeys__Output): AcmeKeys {
+  return {
+    ...(typeof dns === 'string' && { dns }),
+    ...(typeof binding === 'string' && { binding }),
+  };
+}
+
+function decodeIssued(wire: IssuedCertificate__Output): IssuedCertificate {
+  return {
+    ...decodeSigned(wire),
+    directory: wire.directory,
+    ...(typeof wire.renewAtMs === 'number' && { renewAt: integer(wire.renewAtMs, 'Certificate.renew_at') }),
+  };
+}
+
+function decodeOrder({ thumbprint, url, keyPem, token, dnsProblem }: OpenOrder__Output): OpenOrder {
+  return {
+    thumbprint,
+    url,
+    keyPem,
+    ...(typeof token === 'string' && { token }),
+    ...(typeof dnsProblem === 'string' && { dnsProblem }),
+  };
+}
+
+type Signed = Omit<IssuedCertificate, 'directory' | 'renewAt'>;
+type SignedWire = Pick<IssuedCertificate__Output, 'pem' | 'issuer' | 'notBeforeMs' | 'notAfterMs'>;
 
 function encodeSigned({ pem, issuer, notBefore, notAfter }: Signed): SignedWire {
   return { pem, issuer, notBeforeMs: notBefore, notAfterMs: notAfter };
@@ -82,8 +120,8 @@ function decodeSigned(wire: SignedWire): Signed {
   };
 }
 
-function encodeFailure({ retryAt, ...rest }: AcmeFailure): Encoded<AcmeFailure__Output> {
-  return { ...rest, retryAtUs: encodeTime(retryAt) };
+function encodeFailure({ retryAt, isDnsRefused, ...rest }: AcmeFailure): Encoded<AcmeFailure__Output> {
+  return { ...rest, isDnsRefused, retryAtUs: encodeTime(retryAt) };
 }
 
 function decodeFailure(wire: AcmeFailure__Output): AcmeFailure {
@@ -93,11 +131,12 @@ function decodeFailure(wire: AcmeFailure__Output): AcmeFailure {
     retryAt: decodeTime(wire.retryAtUs, 'AcmeFailure.retry_at'),
     isImposed: wire.isImposed,
     settings: wire.settings,
+    ...(typeof wire.isDnsRefused === 'boolean' && { isDnsRefused: wire.isDnsRefused }),
   };
 }
 
-function encodeAccount({ restedAt, ...rest }: AcmeAccount): Encoded<AcmeAccount__Output> {
-  return { ...rest, restedAtUs: encodeTime(restedAt) };
+function encodeAccount({ restedAt, bindingId, ...rest }: AcmeAccount): Encoded<AcmeAccount__Output> {
+  return { ...rest, bindingId, restedAtUs: encodeTime(restedAt) };
 }
 
 function decodeAccount(wire: AcmeAccount__Output): AcmeAccount {
@@ -108,5 +147,6 @@ function decodeAccount(wire: AcmeAccount__Output): AcmeAccount {
     keyPem: wire.keyPem,
     thumbprint: wire.thumbprint,
     restedAt: decodeTime(wire.restedAtUs, 'AcmeAccount.rested_at'),
+    ...(typeof wire.bindingId === 'string' && { bindingId: wire.bindingId }),
   };
 }

@@ -24,6 +24,7 @@ import {
 import { decodeKeyring, encodeKeyring } from './network_keys.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeBackups, encodeBackups } from './backup.ts';
+import { decodeAcmeKeys, encodeAcmeKeys } from './certificate.ts';
 
 export function encodeClusterSpec(spec: ClusterSpec): Encoded<ClusterSpec__Output> {
   const { orchestration, raft, dispatcher, ca, encryption, taskDefaults } = spec;
@@ -133,6 +134,7 @@ export function encodeCluster(cluster: Cluster): Encoded<Cluster__Output> {
     networkKeys: cluster.networkKeys && encodeKeyring(cluster.networkKeys),
     hasCompactLog: cluster.hasCompactLog,
     backups: cluster.backups && encodeBackups(cluster.backups),
+    acmeKeys: cluster.acmeKeys && encodeAcmeKeys(cluster.acmeKeys),
     lostNodes: cluster.lostNodes ?? [],
   };
 }
@@ -154,6 +156,7 @@ export function decodeCluster(wire: Cluster__Output): Cluster {
     ...(wire.networkKeys ? { networkKeys: decodeKeyring(wire.networkKeys) } : {}),
     ...(wire.hasCompactLog === true && { hasCompactLog: true }),
     ...(wire.backups && { backups: decodeBackups(wire.backups) }),
+    ...(wire.acmeKeys && { acmeKeys: decodeAcmeKeys(wire.acmeKeys) }),
     ...(wire.lostNodes.length > 0 && {
       lostNodes: wire.lostNodes.map(({ nodeId, hostname, labels }) => ({ nodeId, hostname, labels })),
     }),

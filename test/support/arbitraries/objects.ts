@@ -3,6 +3,8 @@ import fc from 'fast-check';
 import type {
   AcmeAccount,
   AcmeFailure,
+  AcmeKeys,
+  ChallengeRecord,
   BroughtCertificate,
   Certificate,
   IssuedCertificate,
@@ -386,11 +388,12 @@ export const cluster: Arbitrary<Cluster> = record<Cluster>(
     networkKeys: keyring,
     hasCompactLog: fc.constant(true),
     backups,
+    acmeKeys: record<AcmeKeys>({ dns: text, binding: text }, ['dns', 'binding']),
     lostNodes: fc.array(record<LostNode>({ nodeId: id, hostname: text, labels: annotations.labels }), {
       minLength: 1,
     }),
   },
-  ['networkKeys', 'hasCompactLog', 'backups', 'lostNodes'],
+  ['networkKeys', 'hasCompactLog', 'backups', 'acmeKeys', 'lostNodes'],
 );
 
 const nodeRole = fc.constantFrom('worker' as const, 'manager' as const);
@@ -529,13 +532,17 @@ export const volume: Arbitrary<Volume> = record<Volume>(
   ['copy', 'move'],
 );
 
-const acmeFailure = record<AcmeFailure>({
-  reason: text,
-  count: amount,
-  retryAt: time,
-  isImposed: fc.boolean(),
-  settings: text,
-});
+const acmeFailure = record<AcmeFailure>(
+  {
+    reason: text,
+    count: amount,
+    retryAt: time,
+    isImposed: fc.boolean(),
+    settings: text,
+    isDnsRefused: fc.boolean(),
+  },
+  ['isDnsRefused'],
+);
 
 const certificate = record<Certificate>(
   {
@@ -548,14 +555,21 @@ const certificate = record<Certificate>(
       notBefore: amount,
       notAfter: amount,
     }),
-    issued: record<IssuedCertificate>({
-      directory: text,
-      pem: text,
-      issuer: text,
-      notBefore: amount,
-      notAfter: amount,
-    }),
-    order: record<OpenOrder>({ thumbprint: text, url: text, keyPem: text }),
+    issued: record<IssuedCertificate>(
+      {
+        directory: text,
+        pem: text,
+        issuer: text,
+        notBefore: amount,
+        notAfter: amount,
+        renewAt: amount,
+      },
+      ['renewAt'],
+    ),
+    order: record<OpenOrder>({ thumbprint: text, url: text, keyPem: text, token: text, dnsProblem: text }, [
+      'token',
+      'dnsProblem',
+    ]),
     failure: acmeFailure,
     isRenewalAsked: fc.boolean(),
     unusedSince: time,
@@ -568,17 +582,22 @@ const issuers = record<Issuers>(
     id,
     meta,
     localRoot: record<Issuers['localRoot']>({ certPem: text, keyPem: text }),
-    account: record<AcmeAccount>({
-      directory: text,
-      email: text,
-      url: text,
-      keyPem: text,
-      thumbprint: text,
-      restedAt: time,
-    }),
+    account: record<AcmeAccount>(
+      {
+        directory: text,
+        email: text,
+        url: text,
+        keyPem: text,
+        thumbprint: text,
+        restedAt: time,
+        bindingId: text,
+      },
+      ['bindingId'],
+    ),
+    records: fc.array(record<ChallengeRecord>({ host: text, name: text, value: text }), { minLength: 1 }),
     failure: acmeFailure,
   },
-  ['account', 'failure'],
+  ['account', 'failure', 'records'],
 );
 
 export const operationFields = {

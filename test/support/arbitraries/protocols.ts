@@ -92,7 +92,11 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   ),
   fc.record({ kind: kind('released'), taskIds: ids }, plain),
   fc.record(
-    { kind: kind('proxy'), proxy: fc.record({ problem: text, thumbprint: text }, plain) },
+    {
+      kind: kind('proxy'),
+      proxy: fc.record({ problem: text, thumbprint: text }, plain),
+      tokens: fc.array(text, { minLength: 1 }),
+    },
     { ...plain, requiredKeys: ['kind'] },
   ),
   fc.record({ kind: kind('describe'), description: nodeDescription }, plain),
@@ -133,7 +137,10 @@ const routeGroup = fc.record(
 
 const entry = fc.oneof(
   fc.record({ kind: kind('certificate'), id, host: text, pem: text }, plain),
-  fc.record({ kind: kind('account'), id, thumbprint: text }, plain),
+  fc.record(
+    { kind: kind('account'), id, thumbprint: text, tokens: fc.array(text) },
+    { ...plain, requiredKeys: ['kind', 'id', 'thumbprint'] },
+  ),
   fc.record(
     {
       kind: kind('service'),

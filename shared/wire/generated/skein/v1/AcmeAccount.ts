@@ -9,6 +9,8 @@ export interface AcmeAccount {
   'keyPem'?: (string);
   'thumbprint'?: (string);
   'restedAtUs'?: (number | string | Long);
+  'bindingId'?: (string);
+  '_bindingId'?: "bindingId";
 }
 
 export interface AcmeAccount__Output {
@@ -18,4 +20,6 @@ export interface AcmeAccount__Output {
   'keyPem': (string);
   'thumbprint': (string);
   'restedAtUs': (number);
+  'bindingId'?: (string);
+  '_bindingId'?: "bindingId";
 }

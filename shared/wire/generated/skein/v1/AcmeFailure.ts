@@ -8,6 +8,8 @@ export interface AcmeFailure {
   'retryAtUs'?: (number | string | Long);
   'isImposed'?: (boolean);
   'settings'?: (string);
+  'isDnsRefused'?: (boolean);
+  '_isDnsRefused'?: "isDnsRefused";
 }
 
 export interface AcmeFailure__Output {
@@ -16,4 +18,6 @@ export interface AcmeFailure__Output {
   'retryAtUs': (number);
   'isImposed': (boolean);
   'settings': (string);
+  'isDnsRefused'?: (boolean);
+  '_isDnsRefused'?: "isDnsRefused";
 }

@@ -7,6 +7,7 @@ import type { RevokedNode as _skein_v1_RevokedNode, RevokedNode__Output as _skei
 import type { NetworkKeyring as _skein_v1_NetworkKeyring, NetworkKeyring__Output as _skein_v1_NetworkKeyring__Output } from '../../skein/v1/NetworkKeyring.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from '../../skein/v1/ClusterBackups.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from '../../skein/v1/LostNode.ts';
+import type { AcmeKeys as _skein_v1_AcmeKeys, AcmeKeys__Output as _skein_v1_AcmeKeys__Output } from '../../skein/v1/AcmeKeys.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Cluster {
@@ -23,9 +24,11 @@ export interface Cluster {
   'hasCompactLog'?: (boolean);
   'backups'?: (_skein_v1_ClusterBackups | null);
   'lostNodes'?: (_skein_v1_LostNode)[];
+  'acmeKeys'?: (_skein_v1_AcmeKeys | null);
   '_networkKeys'?: "networkKeys";
   '_hasCompactLog'?: "hasCompactLog";
   '_backups'?: "backups";
+  '_acmeKeys'?: "acmeKeys";
 }
 
 export interface Cluster__Output {
@@ -42,7 +45,9 @@ export interface Cluster__Output {
   'hasCompactLog'?: (boolean);
   'backups'?: (_skein_v1_ClusterBackups__Output | null);
   'lostNodes': (_skein_v1_LostNode__Output)[];
+  'acmeKeys'?: (_skein_v1_AcmeKeys__Output | null);
   '_networkKeys'?: "networkKeys";
   '_hasCompactLog'?: "hasCompactLog";
   '_backups'?: "backups";
+  '_acmeKeys'?: "acmeKeys";
 }

@@ -8,6 +8,8 @@ export interface IssuedCertificate {
   'issuer'?: (string);
   'notBeforeMs'?: (number | string | Long);
   'notAfterMs'?: (number | string | Long);
+  'renewAtMs'?: (number | string | Long);
+  '_renewAtMs'?: "renewAtMs";
 }
 
 export interface IssuedCertificate__Output {
@@ -16,4 +18,6 @@ export interface IssuedCertificate__Output {
   'issuer': (string);
   'notBeforeMs': (number);
   'notAfterMs': (number);
+  'renewAtMs'?: (number);
+  '_renewAtMs'?: "renewAtMs";
 }

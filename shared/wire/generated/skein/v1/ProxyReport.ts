@@ -4,10 +4,12 @@ import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_N
 
 export interface ProxyReport {
   'proxy'?: (_skein_v1_NodeProxy | null);
+  'tokens'?: (string)[];
   '_proxy'?: "proxy";
 }
 
 export interface ProxyReport__Output {
   'proxy'?: (_skein_v1_NodeProxy__Output | null);
+  'tokens': (string)[];
   '_proxy'?: "proxy";
 }
