@@ -1,9 +1,12 @@
 // This node's copy of the grants and allowances. It follows the node's own manager, and is empty on a worker.
+import { grantEnded } from '../../shared/access/errors.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Allowance, allowancesAmong, type Grant, grantsAmong } from '../../shared/model/access.ts';
 import type { AccessFeedService, AccessState } from '../../shared/protocol/access.ts';
+import type { Id } from '../../shared/model/meta.ts';
+import { MadeImages } from './made_images.ts';
 
 /** A manager process that ended is back after half a second at the earliest. */
 const RETRY_MS = 500;
@@ -16,6 +19,7 @@ export class AccessBook {
   grants: ReadonlyMap<string, Grant> = new Map();
   allowances: readonly Allowance[] = [];
   upgradeProblem = '';
+  readonly madeImages = new MadeImages();
 
   constructor(dependencies: { readonly clock: Clock; readonly log: Logger }) {
     this.dependencies = dependencies;
@@ -23,6 +27,15 @@ export class AccessBook {
 
   now(): number {
     return this.dependencies.clock.now();
+  }
+
+  /** @throws SkeinError `grant-ended` if it was removed */
+  byId(grantId: Id): Grant {
+    const grant = [...this.grants.values()].find(({ id }) => id === grantId);
+    if (grant === undefined) {
+      throw grantEnded('');
+    }
+    return grant;
   }
 
   set({ records, upgradeProblem }: AccessState): void {

@@ -61,7 +61,19 @@ export type BuildOutput =
   | { readonly kind: 'image'; readonly names: readonly string[] }
   | { readonly kind: 'files'; readonly title: string; readonly send: (files: ResultFiles) => Promise<void> };
 
+/** Keeps the builds of a client with few rights apart from all others. Each check throws if the client may not do that. */
+export interface BuildFence {
+  /** Only builds of the same space share steps and cache mounts. */
+  readonly space: string;
+  /** An image in FROM or `--from`. */
+  checkBase(name: string): Promise<void>;
+  checkPull(name: string, platform: string): Promise<void>;
+  checkNetwork(name: string): void;
+  checkDownload(): void;
+}
+
 export interface BuildRequest {
+  readonly fence?: BuildFence;
   readonly context: ContextSource;
   /** They replace the stages and images of their names. */
   readonly contexts: ReadonlyMap<string, NamedContext>;

@@ -38,6 +38,7 @@ export class BaseImages {
       await this.images.hold(empty.id, SCRATCH);
       return empty;
     }
+    await request.fence?.checkBase(name);
     const found = request.pulls && !isImageId(name) ? undefined : this.images.find(name);
     if (found !== undefined) {
       if (platform.includes('/') && isLocal(found) && !isLocal(parsePlatform(platform))) {
@@ -46,6 +47,7 @@ export class BaseImages {
       }
       return found;
     }
+    await request.fence?.checkPull(name, platform);
     const auth = await request.authFor(name);
     return this.images.pull(name, {
       signal,

@@ -99,8 +99,9 @@ function findSource(source: string, copy: Copy, { digestOf, files }: ContextFile
 async function fetchSource(
   source: string,
   { checksum, keepsGitFolder, unpacks }: Copy,
-  { clock, space, signal }: StepTools,
+  { clock, request, space, signal }: StepTools,
 ): Promise<FoundSource> {
+  request.fence?.checkDownload();
   if (isGitAddress(source)) {
     const { folder, commit } = await fetchRepository(source, await space.directory(), {
       keepsGitFolder,

@@ -97,7 +97,7 @@ async function withIdentity(mount: CacheMount, tools: StepTools): Promise<CacheM
 }
 
 async function openCache(mount: CacheMount, tools: StepTools): Promise<string> {
-  const { caches, cache, space, workers, signal } = tools;
+  const { caches, cache, request, space, workers, signal } = tools;
   const fill = async (directory: string): Promise<void> => {
     if (mount.from !== undefined) {
       const root = await (await filesOf(mount, tools)).files();
@@ -110,7 +110,8 @@ async function openCache(mount: CacheMount, tools: StepTools): Promise<string> {
     }
     return setAccess(directory, mount);
   };
-  const { path, close } = await caches.open({ ...mount, isFresh: cache.beginsFresh(mount.id) }, fill, signal);
+  const id = request.fence === undefined ? mount.id : JSON.stringify([request.fence.space, mount.id]);
+  const { path, close } = await caches.open({ ...mount, id, isFresh: cache.beginsFresh(mount.id) }, fill, signal);
   space.defer(close);
   return path;
 }

@@ -17,6 +17,9 @@ import { type Performed, shortId, type Step, type StepTools } from './step.ts';
 const HOSTNAME = 'buildkitsandbox';
 
 export async function runStep(run: Run, tools: StepTools): Promise<Step> {
+  if (run.network === 'host') {
+    tools.request.fence?.checkNetwork(run.network);
+  }
   const files = await Promise.all(run.mounts.map((mount) => mountKey(mount, tools)));
   return {
     key: [run, files],

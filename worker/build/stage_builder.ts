@@ -209,11 +209,12 @@ export class StageBuilder {
     state: StageState,
     { original, title }: { readonly original: string; readonly title: string },
   ): Promise<{ readonly image: LocalImage; readonly isNew: boolean }> {
-    const { cache, images, workers, slots, output, signal } = this.dependencies;
+    const { cache, images, request, workers, slots, output, signal } = this.dependencies;
     const config = configSection(state.config());
     const folded = this.folded.splice(0);
+    const space = request.fence === undefined ? [] : [{ space: request.fence.space }];
     const once = (own: unknown, make: () => Promise<LocalImage>) =>
-      cache.once(stepKey([before.id, config, original, own, ...folded]), make, signal);
+      cache.once(stepKey([...space, before.id, config, original, own, ...folded]), make, signal);
     let isNew = false;
     const commit = (performed?: Performed): Promise<LocalImage> => {
       isNew = true;

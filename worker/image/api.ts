@@ -124,6 +124,12 @@ export interface CommitOptions {
   readonly signal: AbortSignal;
 }
 
+export interface LoadOptions {
+  readonly signal: AbortSignal;
+  /** Gets each name in the archive. If it throws, nothing is loaded. */
+  readonly checkName?: (name: string) => Promise<void>;
+}
+
 /** References may have any of Docker's forms: `web`, `docker.io/library/web:latest`, an id or a short id. */
 export interface ImageStore {
   /** Finds an image by id, id prefix, `name[:tag]` or `name@digest`. Undefined if it is not on this node. */
@@ -177,7 +183,7 @@ export interface ImageStore {
   /** Releases all other holders, after a restart. @param concerns limits this to some holders. Absent: all. */
   retainHolders(holders: ReadonlySet<string>, concerns?: (holder: string) => boolean): Promise<void>;
   /** Loads an archive of `docker save` or an OCI layout, compressed or not. */
-  load(archive: Readable, options: { readonly signal: AbortSignal }): Promise<readonly LocalImage[]>;
+  load(archive: Readable, options: LoadOptions): Promise<readonly LocalImage[]>;
   /** Writes an archive. A repository without a tag means all its tags. @throws SkeinError `image-not-found` */
   save(references: readonly string[]): Readable;
   /** Makes an image of one layer from a root file system. */

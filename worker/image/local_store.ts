@@ -19,6 +19,7 @@ import { addLayer } from './layers/add_layer.ts';
 import type {
   CommitOptions,
   ImageStore,
+  LoadOptions,
   LocalImage,
   PulledImage,
   PullOptions,
@@ -268,12 +269,15 @@ export class LocalImageStore implements ImageStore {
     return this.puller(client, parsed).volumes(parsed, options.signal);
   }
 
-  async load(archive: Readable, options: { readonly signal: AbortSignal }): Promise<readonly LocalImage[]> {
+  async load(archive: Readable, options: LoadOptions): Promise<readonly LocalImage[]> {
     return this.records.addition(async () => {
       const scratch = await this.content.scratch();
       try {
         const members = await layOut(archive, scratch, options.signal);
         const images = await readArchive(members);
+        for (const name of images.flatMap(({ names }) => names)) {
+          await options.checkName?.(name);
+        }
         const indexes = await wholeIndexes(members);
         const known = new Map(this.records.layerRecords().map((layer) => [layer.diffId, layer]));
         const complete = [];

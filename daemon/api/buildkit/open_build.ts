@@ -5,9 +5,9 @@ import { fullName, parseReference } from '../../../shared/image_reference.ts';
 import type { Random } from '../../../shared/random.ts';
 import type { Received } from '../../../shared/wire/buildkit.ts';
 import type { Tell } from '../../../worker/build/api.ts';
-import type { Builder } from '../../../worker/build/builder.ts';
 import type { ImageUsageSource } from '../containers/container_size.ts';
 import { notImplemented } from '../errors.ts';
+import type { BuildService } from '../images/fenced_builder.ts';
 import { readFrontend, unusedOptions } from './frontend_options.ts';
 import { Latch, type Meetings } from './meetings.ts';
 import { readOutput, unusedOutputOptions } from './outputs.ts';
@@ -17,14 +17,14 @@ import { StatusFeed } from './status_feed.ts';
 export interface BuildKitDependencies extends ImageUsageSource {
   readonly clock: Clock;
   readonly random: Random;
-  readonly builder: Builder;
+  readonly builder: BuildService;
   readonly sessions: Meetings<Session>;
 }
 
 export const NO_CACHE_FROM = '--cache-from was not used: the cache has the steps that this node has built';
 
 /** Sends a build's events where they belong. */
-export function tellClient({ agents }: Builder, feed: StatusFeed, session: Session | undefined): Tell {
+export function tellClient({ agents }: BuildService, feed: StatusFeed, session: Session | undefined): Tell {
   return (event) =>
     event.kind === 'agent' ? session?.joinAgent(event.agent, agents.take(event.ticket)) : feed.tell(event);
 }

@@ -1,12 +1,14 @@
 // Images of Dockerfiles: /build for the classic builder's clients, and /grpc and /session for those of BuildKit.
+import type { IncomingMessage } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import type { Id } from '../../../shared/model/meta.ts';
 import { once } from '../../../shared/once.ts';
 import type { BuildEvent, BuildRequest } from '../../../worker/build/api.ts';
 import type { Builder } from '../../../worker/build/builder.ts';
-import type { ImageStore } from '../../../worker/image/api.ts';
+import { limitedCallerOf } from '../access/caller.ts';
 import { ControlServer } from '../buildkit/control_server.ts';
 import { Meetings } from '../buildkit/meetings.ts';
 import { type BuildKitDependencies, NO_CACHE_FROM } from '../buildkit/open_build.ts';
@@ -20,11 +22,12 @@ import type { RouteTools } from '../route_group.ts';
 import { answerUpgrade, takeUpgraded } from '../streams/hijack.ts';
 import { answerWithProgress } from '../streams/progress.ts';
 import { withUpload } from '../streams/upload.ts';
+import { type BuildService, fencedBuilder } from './fenced_builder.ts';
+import type { ImageRightsBackend } from './image_rights.ts';
 import { filterContext } from './images.ts';
 
-export interface BuildBackend extends ImageUsageSource {
+export interface BuildBackend extends ImageUsageSource, ImageRightsBackend {
   readonly builder: Builder;
-  readonly images: ImageStore;
 }
 
 const BUILDKIT = '2';
@@ -35,25 +38,17 @@ export function buildRoutes(
   { log, random, upgrades }: RouteTools,
 ): void {
   const { builder, images } = backend;
-  const dependencies: BuildKitDependencies = {
-    clock: systemClock,
-    random,
-    builder,
-    imageUsage: () => backend.imageUsage(),
-    sessions: new Meetings(systemClock, 'session'),
-  };
-  const control = once(() => new ControlServer(dependencies));
-  const traced = new TracedBuilds({ ...dependencies, log });
+  const servicesOf = buildServices(backend, { log, random });
 
   upgrades.add('POST', '/grpc', (upgrade) => {
     const { connection } = takeUpgraded(upgrade);
     switchToHttp2(connection);
-    control().serve(connection);
+    servicesOf(upgrade.request).control().serve(connection);
   });
 
   upgrades.add('POST', '/session', (upgrade) => {
     const link = takeUpgraded(upgrade);
-    control().openSession(link, upgrade.request.headers);
+    servicesOf(upgrade.request).control().openSession(link, upgrade.request.headers);
     switchToHttp2(link.connection.pause());
   });
 
@@ -64,7 +59,7 @@ export function buildRoutes(
   }
 
   app.post('/build/cancel', (request, reply) => {
-    traced.cancel(new Query(request).string('id'));
+    servicesOf(request.raw).traced.cancel(new Query(request).string('id'));
     return reply.send();
   });
 
@@ -79,7 +74,7 @@ export function buildRoutes(
     const filters = query.filters();
     const isChosen =
       Object.keys(filters).length === 0 ? undefined : buildStepTest(filters, filterContext(images));
-    const { deleted, reclaimedBytes } = await builder.prune(
+    const { deleted, reclaimedBytes } = await servicesOf(request.raw).builder.prune(
       isChosen && ((_id, step) => step !== undefined && isChosen(step)),
     );
     return { CachesDeleted: deleted, SpaceReclaimed: reclaimedBytes };
@@ -88,7 +83,7 @@ export function buildRoutes(
   app.post('/build', (request, reply) => {
     const query = new Query(request);
     if (query.string('version') === BUILDKIT) {
-      return traced.answer(request, reply);
+      return servicesOf(request.raw).traced.answer(request, reply);
     }
     if (isGiven(query, 'outputs')) {
       throw notImplemented('outputs of the classic builder: add version=2');
@@ -109,7 +104,7 @@ export function buildRoutes(
             send(line);
           }
         };
-        const image = await builder.build({ ...options, context }, tell, signal);
+        const image = await servicesOf(request.raw).builder.build({ ...options, context }, tell, signal);
         if (query.boolean('q')) {
           send({ stream: `${image.id}\n` });
         }
@@ -126,6 +121,36 @@ export function buildRoutes(
     // The step hears of a failure by the end of its connection.
     pipeline(step, connection, step, () => connection.destroy());
   });
+}
+
+/** Each grant has its own, so that no client can join the session or the build of another. */
+function buildServices(backend: BuildBackend, { log, random }: Pick<RouteTools, 'log' | 'random'>) {
+  const around = (builder: BuildService) => {
+    const dependencies: BuildKitDependencies = {
+      clock: systemClock,
+      random,
+      builder,
+      imageUsage: () => backend.imageUsage(),
+      sessions: new Meetings(systemClock, 'session'),
+    };
+    const control = once(() => new ControlServer(dependencies));
+    return { builder, control, traced: new TracedBuilds({ ...dependencies, log }) };
+  };
+  const open = around(backend.builder);
+  const byGrant = new Map<Id, typeof open>();
+  return (request: IncomingMessage): typeof open => {
+    const grantId = limitedCallerOf(request)?.grant.id;
+    if (grantId === undefined) {
+      return open;
+    }
+    const living = new Set([...backend.accessBook.grants.values()].map(({ id }) => id));
+    for (const removed of [...byGrant.keys()].filter((id) => !living.has(id))) {
+      byGrant.delete(removed);
+    }
+    const services = byGrant.get(grantId) ?? around(fencedBuilder(backend, grantId));
+    byGrant.set(grantId, services);
+    return services;
+  };
 }
 
 function switchToHttp2(socket: Duplex): void {

@@ -14,6 +14,7 @@ import type { Logger } from '../../../shared/log.ts';
 import type { ImageStore, PullOptions } from '../../../worker/image/api.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
 import { notImplemented } from '../errors.ts';
+import type { ImageRights } from './image_rights.ts';
 import { writeProgress } from './json/image_progress.ts';
 import { answerWithProgress, type SendLine } from '../streams/progress.ts';
 import { registryAuth } from './registry_auth.ts';
@@ -23,6 +24,8 @@ import { withUpload } from '../streams/upload.ts';
 export interface ImageTools {
   readonly images: ImageStore;
   readonly log: Logger;
+  /** Undefined for a client with all rights. */
+  readonly rightsOf: (reply: FastifyReply) => ImageRights | undefined;
 }
 
 export function createImage(
@@ -42,8 +45,8 @@ export function createImage(
     : notImplemented('image import from a URL (send the archive itself)');
 }
 
-function pullImage(
-  { images, log }: ImageTools,
+async function pullImage(
+  { images, log, rightsOf }: ImageTools,
   query: Query,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -52,6 +55,9 @@ function pullImage(
   const name = parseName(query.string('fromImage').replace(/:$/, ''));
   const reference = withTagOrDigest(name, query.string('tag'));
   const platform = query.string('platform');
+  const rights = rightsOf(reply);
+  // All tags of a repository may include one that was made here.
+  await (isRepository(reference) ? rights?.checkNaming(fullName(reference)) : rights?.checkPull(fullName(reference), platform));
   const auth = registryAuth(request);
   const options: PullOptions = {
     signal: callContext(reply).signal,
@@ -120,7 +126,7 @@ async function pullOne(
 }
 
 function importImage(
-  { images, log }: ImageTools,
+  { images, log, rightsOf }: ImageTools,
   query: Query,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -128,6 +134,10 @@ function importImage(
   const reference = readTarget(query);
   return withUpload(request, (rootfs) =>
     answerWithProgress(reply, log, async (send) => {
+      const rights = rightsOf(reply);
+      if (reference !== '') {
+        await rights?.checkNaming(reference);
+      }
       const image = await images.import(rootfs, {
         reference,
         changes: query.strings('changes'),
@@ -135,6 +145,7 @@ function importImage(
         platform: query.string('platform'),
         signal: callContext(reply).signal,
       });
+      rights?.noteMade(image.id);
       send({ status: image.id });
     }),
   );

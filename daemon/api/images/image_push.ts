@@ -19,8 +19,8 @@ import { callContext, Query } from '../request.ts';
 import { answerWithProgress, type SendLine } from '../streams/progress.ts';
 import type { ImageTools } from './image_create.ts';
 
-export function pushImages(
-  { images, log }: ImageTools,
+export async function pushImages(
+  { images, log, rightsOf }: ImageTools,
   name: string,
   request: FastifyRequest,
   reply: FastifyReply,
@@ -30,6 +30,7 @@ export function pushImages(
   if (reference.digest !== '') {
     throw new SkeinError('invalid', 'digest-pushed', 'cannot push a digest reference');
   }
+  await rightsOf(reply)?.checkUse(fullName(reference));
   const platform = query.string('platform');
   const auth = registryAuth(request);
   const { signal } = callContext(reply);

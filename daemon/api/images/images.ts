@@ -3,7 +3,6 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { ImageStore, LocalImage } from '../../../worker/image/api.ts';
-import type { ClusterImages } from '../../../worker/image/cluster/cluster_images.ts';
 import { imageNotFound } from '../../../worker/image/errors.ts';
 import type { ImageUsageSource } from '../containers/container_size.ts';
 import type { ContainerSource } from '../containers/find_container.ts';
@@ -19,16 +18,15 @@ import { drain, withUpload } from '../streams/upload.ts';
 import { isOlderApi } from '../version.ts';
 import { createImage, type ImageTools, readTarget } from './image_create.ts';
 import { pushImages } from './image_push.ts';
+import { type ImageRightsBackend, imageRights } from './image_rights.ts';
 import { searchImages } from './image_search.ts';
 
-export interface ImageBackend extends ContainerSource, ImageUsageSource {
-  readonly images: ImageStore;
-  readonly clusterImages: ClusterImages;
-}
+export interface ImageBackend extends ContainerSource, ImageUsageSource, ImageRightsBackend {}
 
 export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }: RouteTools): void {
   const { images } = backend;
-  const tools = { images, log };
+  const rightsOf = (reply: FastifyReply) => imageRights(backend, callContext(reply));
+  const tools = { images, log, rightsOf };
   app.get('/images/json', async (request) => {
     const listed = await listImages(backend, request);
     return isOlderApi(request, '1.43') ? listed.map(withNoneNames) : listed;
@@ -50,6 +48,9 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
     const path = parameter(request, '*');
     const query = new Query(request);
     const [, name = '', verb] = /^(.*)\/(json|history|get)$/s.exec(path) ?? [];
+    if (verb === 'json' || verb === 'history') {
+      await rightsOf(reply)?.checkUse(name);
+    }
     switch (verb) {
       case 'json':
         return inspectImage(images, name, query);
@@ -65,7 +66,12 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
   app.post('/images/*', async (request, reply) => {
     const path = parameter(request, '*');
     if (path.endsWith('/tag')) {
-      await images.tag(path.slice(0, -'/tag'.length), readTarget(new Query(request)));
+      const source = path.slice(0, -'/tag'.length);
+      const target = readTarget(new Query(request));
+      const rights = rightsOf(reply);
+      await rights?.checkUse(source);
+      await rights?.checkNaming(target);
+      await images.tag(source, target);
       return reply.code(201).send();
     }
     if (path.endsWith('/push')) {
@@ -73,8 +79,9 @@ export function imageRoutes(app: FastifyInstance, backend: ImageBackend, { log }
     }
     throw new SkeinError('not-found', 'page-not-found', 'page not found');
   });
-  app.delete('/images/*', async (request) => {
+  app.delete('/images/*', async (request, reply) => {
     const name = parameter(request, '*');
+    await rightsOf(reply)?.checkRemoval(name);
     const query = new Query(request);
     for (const platform of query.strings('platforms')) {
       requirePlatform(mustFind(images, name), name, platform);
@@ -165,14 +172,18 @@ function isRunning({ containers, taskContainers }: ImageBackend, holder: string)
   return container === undefined ? taskContainers.isRunning(holder) : container.view().pid > 0;
 }
 
-function saveImages(
-  { images, log }: ImageTools,
+async function saveImages(
+  { images, log, rightsOf }: ImageTools,
   names: readonly string[],
   query: Query,
   reply: FastifyReply,
-): FastifyReply {
+): Promise<FastifyReply> {
   if (names.length === 0) {
     throw new SkeinError('invalid', 'no-image', 'name the images to save: ?names=');
+  }
+  const rights = rightsOf(reply);
+  for (const name of names) {
+    await rights?.checkUse(name);
   }
   for (const platform of query.strings('platform')) {
     for (const name of names) {
@@ -184,7 +195,7 @@ function saveImages(
 
 /** Docker answers 200 to every archive, and clients look for a failure in the stream. */
 function loadImages(
-  { images, log }: ImageTools,
+  { images, log, rightsOf }: ImageTools,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
@@ -193,7 +204,8 @@ function loadImages(
   return withUpload(request, (archive) =>
     answerWithProgress(reply, log, async (send) => {
       try {
-        const loaded = await images.load(archive, { signal });
+        const rights = rightsOf(reply);
+        const loaded = await images.load(archive, { signal, checkName: async (name) => rights?.checkNaming(name) });
         request.made = loaded.map(({ id, repoTags }) => repoTags.join(' ') || id).join(' ');
         sendLoaded(loaded, send);
       } catch (error) {

@@ -17,14 +17,14 @@ import { body, callContext, parameter, Query } from '../request.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { isFromStackFile, withManagedReplicas } from './managed_replicas.ts';
 import { taskSlices } from './task_list.ts';
-import type { ImageBackend } from '../images/images.ts';
+import { type ImageRightsBackend, imageRights } from '../images/image_rights.ts';
 import { specOfVersion } from '../../../shared/model/rollout.ts';
 import { allServices } from './paged_lists.ts';
 
 /** Random names that are tried for one service. There are ten thousand, so this many are hardly all taken. */
 const NAME_ATTEMPTS = 5;
 
-export type ServiceBackend = ClusterBackend & Pick<ImageBackend, 'clusterImages'>;
+export type ServiceBackend = ImageRightsBackend;
 
 export function serviceRoutes(
   app: FastifyInstance,
@@ -109,14 +109,20 @@ export function readCreation(request: FastifyRequest, backend: ServiceBackend, c
   );
 }
 
-export function pinnedCreation({ json, auth }: SentSpec, backend: ServiceBackend, context: CallContext) {
-  return backend.clusterImages.pinner.pin(withRegistryAuth(readServiceSpec(json), auth), context);
+export async function pinnedCreation({ json, auth }: SentSpec, backend: ServiceBackend, context: CallContext) {
+  const spec = withRegistryAuth(readServiceSpec(json), auth);
+  await imageRights(backend, context)?.checkContainer(spec.task.container, undefined);
+  return backend.clusterImages.pinner.pin(spec, context);
 }
 
-export async function pinnedUpdate(update: SentUpdate, backend: ServiceBackend, { signal }: CallContext) {
+export async function pinnedUpdate(update: SentUpdate, backend: ServiceBackend, context: CallContext) {
+  const { signal } = context;
   const { json, auth, stored, authFrom, resolvesImage, rollbackTo } = update;
   const sent = rollbackTo ?? readServiceSpec(json);
   const spec = auth === undefined ? keepRegistryAuth(sent, stored, authFrom) : withRegistryAuth(sent, auth);
+  if (rollbackTo === undefined) {
+    await imageRights(backend, context)?.checkContainer(spec.task.container, stored.spec.task.container);
+  }
   const asked = { stored: stored.spec, isAsked: resolvesImage, signal };
   const pinned =
     rollbackTo === undefined ? await backend.clusterImages.pinner.pin(spec, asked) : { spec, warnings: [] };
