@@ -1,11 +1,13 @@
 // The frame of a signed-in page: navigation, the state of the connection, and the page that the address names.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import type { OwnAccessJson } from '../shared/api/access.ts';
 import { ClockLead } from './live/clock.ts';
 import { href, useRoute } from './live/route.ts';
 import { call } from './live/server.ts';
 import { useLiveCluster, useLiveFigures, World } from './live/world.ts';
 import { byName, type Cluster } from './model/cluster.ts';
+import { rightsOf } from './model/rights.ts';
 import { DomainsPage } from './pages/domains.tsx';
 import { LogsPage } from './pages/logs.tsx';
 import { MapPage } from './pages/map.tsx';
@@ -32,10 +34,11 @@ const TABS: Readonly<Record<string, readonly [string, ...string[]]>> = {
 interface AppProps {
   readonly isReadOnly: boolean;
   readonly command: string;
+  readonly access: OwnAccessJson;
   readonly checkSession: () => void;
 }
 
-export function App({ isReadOnly, command, checkSession }: AppProps) {
+export function App({ isReadOnly, command, access, checkSession }: AppProps) {
   const route = useRoute();
   const { cluster, trouble, clockLead } = useLiveCluster(checkSession);
   const figures = useLiveFigures();
@@ -54,6 +57,11 @@ export function App({ isReadOnly, command, checkSession }: AppProps) {
           ))}
         </nav>
         <div class="tools">
+          {access.Name !== '' && (
+            <span class="tag" title={`Stacks: ${access.Stacks.join(', ')}`}>
+              {access.Name}: {access.Role}
+            </span>
+          )}
           {isReadOnly && <span class="tag">read-only</span>}
           <Status
             health={
@@ -83,7 +91,7 @@ export function App({ isReadOnly, command, checkSession }: AppProps) {
           </p>
         )}
         {cluster && (
-          <World.Provider value={{ cluster, figures, isReadOnly, command }}>
+          <World.Provider value={{ cluster, figures, rights: rightsOf(access, isReadOnly), command }}>
             <ClockLead.Provider value={clockLead}>{pageOf(route, cluster) ?? <Missing />}</ClockLead.Provider>
           </World.Provider>
         )}

@@ -22,8 +22,8 @@ function checkSession(): void {
   void show('');
 }
 
-function enter(secret: string): void {
-  signIn(secret).then(checkSession, (error: Error) => show(error.message));
+function enter(secret: string, name = ''): void {
+  signIn(secret, name).then(checkSession, (error: Error) => show(error.message));
 }
 
 /** The token is in the fragment, so that no proxy logs it. @returns false without one */

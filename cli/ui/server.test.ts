@@ -9,17 +9,31 @@ import { FakeDaemon, skein } from '../test/fake_daemon.ts';
 import { PageServer } from './server.ts';
 import { MAX_FAILURES, SESSION_LIFE_MS, Sessions } from './sessions.ts';
 import { planSite } from './site.ts';
+import { readUsers, Users } from './users.ts';
 
 const SCALE = { kind: 'scale', id: 's1', replicas: 3 };
 
-async function bed({ isReadOnly = false, url }: { isReadOnly?: boolean; url?: string } = {}) {
+async function bed({
+  isReadOnly = false,
+  url,
+  passwords = new Map(),
+}: {
+  isReadOnly?: boolean;
+  url?: string;
+  passwords?: Map<string, string>;
+} = {}) {
   const daemon = await FakeDaemon.start();
   const api = new Client({ kind: 'unix', path: daemon.socket, address: daemon.host });
-  const sessions = new Sessions({ now: () => 0, onToken: () => undefined }, { password: undefined });
+  const sessions = new Sessions({ now: () => 0, onToken: () => undefined }, { passwords });
   const site = planSite({ listen: '0', url, hasTls: false, hasPassword: true });
   const actions: string[] = [];
   const server = new PageServer(
-    { api, sessions, assets: new Map(), onAction: (...words) => actions.push(words.join(' ')) },
+    {
+      users: new Users({ api }),
+      sessions,
+      assets: new Map(),
+      onAction: (...words) => actions.push(words.join(' ')),
+    },
     { site, tls: undefined, isReadOnly, command: 'skein' },
   );
   const origin = `http://127.0.0.1:${await server.start()}`;
@@ -27,7 +41,7 @@ async function bed({ isReadOnly = false, url }: { isReadOnly?: boolean; url?: st
     server.stop();
     return daemon.stop();
   });
-  const key = sessions.signIn(sessions.token ?? '', '');
+  const key = passwords.size === 0 ? sessions.signIn(sessions.token ?? '', '') : '';
   const ask = async (line: string, body?: unknown, headers = {}) => {
     const [method, path] = line.split(' ');
     const sent = request(origin, { method, path, headers: { origin, 'x-skein-session': key, ...headers } });
@@ -72,6 +86,49 @@ test("a session gets only the page's own calls", async () => {
   }
   expect(await ask('POST /api/action', 'x'.repeat(5_000))).toMatch(/^413/);
   expect(daemon.asked).toEqual([]);
+});
+
+test('each user of a shared page acts as a grant, and is signed out when that ends', async () => {
+  const passwords = new Map(
+    readUsers('# team\r\nviewer:long enough: one\r\n\nci:long enough two\n', 'users'),
+  );
+  const { daemon, ask } = await bed({ passwords });
+  const access = { Name: 'viewer', Role: 'view', Stacks: ['*'] };
+  daemon.answers = {
+    'GET /skein/access/self': { json: access },
+    'GET /skein/tasks/t1/explain': { json: {} },
+  };
+  for (const [name, secret] of [
+    ['viewer', 'long enough two'],
+    ['', 'long enough two'],
+    ['other', ''],
+  ]) {
+    expect(await ask('POST /api/session', { name, secret })).toMatch(/^401/);
+  }
+  expect(daemon.asked).toEqual([]);
+  const { key } = JSON.parse(
+    (await ask('POST /api/session', { name: 'viewer', secret: 'long enough: one' })).slice(4),
+  );
+  const as = { 'x-skein-session': key, 'skein-as': 'ci' };
+  expect(await ask('GET /api/session', undefined, as)).toContain(JSON.stringify(access));
+  expect(await ask('GET /api/explain?task=t1', undefined, as)).toMatch(/^200/);
+  expect(new Set(daemon.asked.map(({ headers }) => headers['skein-as']))).toEqual(new Set(['viewer']));
+
+  daemon.answers = { 'GET /skein/access/self': { status: 403, json: { message: 'grant viewer has ended' } } };
+  expect(await ask('GET /api/session', undefined, as)).toContain('signed-out');
+  expect(await ask('GET /api/explain?task=t1', undefined, as)).toMatch(/^401/);
+  expect(await ask('POST /api/session', { name: 'viewer', secret: 'long enough: one' })).toMatch(
+    /^403.*ended/,
+  );
+});
+
+test.each([
+  ['', 'has no user'],
+  ['ci:short', 'line 1 of users must be GRANT:PASSWORD'],
+  ['\nlong enough, but without a name', 'line 2 of users must be'],
+  ['ci:long enough one\nci:long enough two', 'line 2 of users repeats'],
+])('the file of users %j is refused', (text, error) => {
+  expect(() => readUsers(text, 'users')).toThrow(error);
 });
 
 test('a read-only server refuses actions and shells', async () => {
@@ -128,7 +185,10 @@ test('a token works once', async () => {
 
 test('wrong passwords stop their address for a minute, and a session ends after a week', () => {
   let now = 0;
-  const sessions = new Sessions({ now: () => now, onToken: () => undefined }, { password: 'right' });
+  const sessions = new Sessions(
+    { now: () => now, onToken: () => undefined },
+    { passwords: new Map([['', 'right']]) },
+  );
   for (let count = 0; count < MAX_FAILURES; count += 1) {
     expect(() => sessions.signIn('other', 'a')).toThrow('is wrong');
   }

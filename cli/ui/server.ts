@@ -5,7 +5,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { type Client, readBytes } from '../client/client.ts';
+import { ApiError, type Client, readBytes } from '../client/client.ts';
 import { readHistory } from '../stack/releases.ts';
 import { perform, readAction } from './actions.ts';
 import type { Asset } from './assets.ts';
@@ -17,6 +17,7 @@ import type { Sessions } from './sessions.ts';
 import { shellFeed } from './shell_feed.ts';
 import { readStackRollback, rollBackStack, showRollback } from './stack_rollback.ts';
 import { isOwnHost, isOwnOrigin, localPath, type Site } from './site.ts';
+import type { Users } from './users.ts';
 
 /** A tab takes up to ten. */
 const MAX_CONNECTIONS = 1_000;
@@ -46,9 +47,9 @@ const FEEDS: ReadonlyMap<string, Feed> = new Map([
 ]);
 
 export interface PageServerDependencies {
-  readonly api: Client;
+  readonly users: Users;
   readonly sessions: Sessions;
-  /** Hears of each change and shell. The daemon's log knows only the user who runs this server. */
+  /** Hears of each change and shell. The daemon does not learn the browser's address. */
   readonly onAction: (browser: string, action: string) => void;
   readonly assets: ReadonlyMap<string, Asset>;
 }
@@ -160,19 +161,16 @@ export class PageServer {
   }
 
   private async call(request: IncomingMessage, { path, query }: Asked): Promise<unknown> {
-    const { api, sessions } = this.dependencies;
+    const { users, sessions } = this.dependencies;
     const key = request.headers['x-skein-session']?.toString() ?? '';
     const line = `${request.method} ${path}`;
     if (line === 'GET api/session') {
       return this.sessionState(key);
     }
     if (line === 'POST api/session') {
-      const { secret } = await readBody(request);
-      return {
-        key: sessions.signIn(typeof secret === 'string' ? secret : '', request.socket.remoteAddress ?? ''),
-      };
+      return { key: await this.signIn(request) };
     }
-    this.requireSession(key);
+    const api = users.clientOf(this.requireSession(key));
     switch (line) {
       case 'DELETE api/session':
         sessions.signOut(key);
@@ -217,12 +215,36 @@ export class PageServer {
     }
   }
 
-  private sessionState(key: string): SessionState {
-    const { sessions } = this.dependencies;
+  /** @returns the key of the session */
+  private async signIn(request: IncomingMessage): Promise<string> {
+    const { users, sessions } = this.dependencies;
+    const { secret, name } = await readBody(request);
+    const textOf = (value: unknown) => (typeof value === 'string' ? value : '');
+    const key = sessions.signIn(textOf(secret), request.socket.remoteAddress ?? '', textOf(name));
+    if (sessions.needs === 'user') {
+      await users.accessOf(textOf(name)).catch((error: unknown) => {
+        sessions.signOut(key);
+        throw error;
+      });
+    }
+    return key;
+  }
+
+  private async sessionState(key: string): Promise<SessionState> {
+    const { users, sessions } = this.dependencies;
     const { isReadOnly, command } = this.options;
-    return sessions.has(key)
-      ? { kind: 'signed-in', isReadOnly, command }
-      : { kind: 'signed-out', needs: sessions.needs };
+    const user = sessions.userOf(key);
+    try {
+      if (user !== undefined) {
+        return { kind: 'signed-in', isReadOnly, command, access: await users.accessOf(user) };
+      }
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status === 403)) {
+        throw error;
+      }
+      sessions.signOut(key);
+    }
+    return { kind: 'signed-out', needs: sessions.needs };
   }
 
   private upgrade(request: IncomingMessage, connection: Duplex, head: Buffer): void {
@@ -230,7 +252,7 @@ export class PageServer {
     try {
       const { path, query } = this.admit(request);
       const key = request.headers['sec-websocket-protocol']?.split(',')[1]?.trim() ?? '';
-      this.requireSession(key);
+      const api = this.dependencies.users.clientOf(this.requireSession(key));
       const feed = FEEDS.get(path);
       if (feed === undefined) {
         throw new Refusal(404, 'page not found');
@@ -241,7 +263,7 @@ export class PageServer {
       }
       this.upgrader.handleUpgrade(request, connection, head, (socket) => {
         this.sockets.set(socket, key);
-        void this.serve(socket, feed, query);
+        void this.serve(socket, feed, { api, query });
       });
     } catch (error) {
       connection.end(`HTTP/1.1 ${refusalOf(error).status} Refused\r\nConnection: close\r\n\r\n`, () =>
@@ -250,22 +272,29 @@ export class PageServer {
     }
   }
 
-  private async serve(socket: WebSocket, feed: Feed, query: URLSearchParams): Promise<void> {
+  private async serve(
+    socket: WebSocket,
+    feed: Feed,
+    asked: { readonly api: Client; readonly query: URLSearchParams },
+  ): Promise<void> {
     const closing = new AbortController();
     socket.on('error', () => socket.terminate());
     socket.once('close', () => {
       this.sockets.delete(socket);
       closing.abort();
     });
-    const call = { api: this.dependencies.api, socket, query, openedAt: Date.now(), signal: closing.signal };
+    const call = { ...asked, socket, openedAt: Date.now(), signal: closing.signal };
     await feed(call).catch((error: unknown) => sendTrouble(socket, error));
     socket.close();
   }
 
-  private requireSession(key: string): void {
-    if (!this.dependencies.sessions.has(key)) {
+  /** @returns its user */
+  private requireSession(key: string): string {
+    const user = this.dependencies.sessions.userOf(key);
+    if (user === undefined) {
       throw new Refusal(401, 'sign in first');
     }
+    return user;
   }
 
   private requireWritable(): void {

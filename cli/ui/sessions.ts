@@ -1,6 +1,7 @@
-// Who may use the page. A browser trades the one-time token, or the password, for the key of a session.
+// Who may use the page. A browser trades the one-time token, or a password, for the key of a session.
 // The key is no cookie, because browsers send cookies to every port of a host.
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { SignIn } from '../../shared/api/ui_messages.ts';
 import { Refusal } from './refusal.ts';
 
 const SECRET_BYTES = 24;
@@ -20,17 +21,23 @@ export interface SessionsDependencies {
 }
 
 export class Sessions {
-  readonly needs: 'token' | 'password';
+  readonly needs: SignIn;
   private readonly dependencies: SessionsDependencies;
-  private readonly ends = new Map<string, number>();
+  private readonly open = new Map<string, { readonly user: string; readonly endsAt: number }>();
+  private readonly passwords: ReadonlyMap<string, string>;
   private readonly failures = new Map<string, number>();
   private failuresSince = 0;
-  private secret: string;
+  private secret = newSecret();
 
-  constructor(dependencies: SessionsDependencies, { password }: { readonly password: string | undefined }) {
+  /** @param options.passwords by user. The one password of a page without users has the empty name */
+  constructor(
+    dependencies: SessionsDependencies,
+    { passwords }: { readonly passwords: ReadonlyMap<string, string> },
+  ) {
     this.dependencies = dependencies;
-    this.needs = password === undefined ? 'token' : 'password';
-    this.secret = password ?? newSecret();
+    this.passwords = passwords;
+    const byPassword = passwords.has('') ? 'password' : 'user';
+    this.needs = passwords.size === 0 ? 'token' : byPassword;
   }
 
   get token(): string | undefined {
@@ -38,27 +45,34 @@ export class Sessions {
   }
 
   /** @returns the key of a new session @throws Refusal */
-  signIn(secret: string, address: string): string {
-    if (this.needs === 'password') {
-      this.checkPassword(secret, address);
-    } else {
+  signIn(secret: string, address: string, name = ''): string {
+    const user = this.needs === 'user' ? name : '';
+    if (this.needs === 'token') {
       this.useToken(secret);
+    } else {
+      this.checkPassword(user, secret, address);
     }
     const key = newSecret();
-    this.ends.set(key, this.dependencies.now() + SESSION_LIFE_MS);
-    if (this.ends.size > MAX_SESSIONS) {
-      const [oldest = ''] = this.ends.keys();
+    this.open.set(key, { user, endsAt: this.dependencies.now() + SESSION_LIFE_MS });
+    if (this.open.size > MAX_SESSIONS) {
+      const [oldest = ''] = this.open.keys();
       this.signOut(oldest);
     }
     return key;
   }
 
   signOut(key: string): void {
-    this.ends.delete(key);
+    this.open.delete(key);
   }
 
   has(key: string): boolean {
-    return (this.ends.get(key) ?? 0) > this.dependencies.now();
+    return this.userOf(key) !== undefined;
+  }
+
+  /** Undefined without a session. */
+  userOf(key: string): string | undefined {
+    const session = this.open.get(key);
+    return session !== undefined && session.endsAt > this.dependencies.now() ? session.user : undefined;
   }
 
   private useToken(token: string): void {
@@ -69,7 +83,7 @@ export class Sessions {
     this.dependencies.onToken(this.secret);
   }
 
-  private checkPassword(password: string, address: string): void {
+  private checkPassword(user: string, password: string, address: string): void {
     const now = this.dependencies.now();
     if (Math.abs(now - this.failuresSince) >= FAILURE_SPAN_MS) {
       this.failures.clear();
@@ -79,9 +93,13 @@ export class Sessions {
     if (failed >= MAX_FAILURES || this.failures.size >= MAX_FAILING_ADDRESSES) {
       throw new Refusal(429, 'Too many wrong passwords. Try again in a minute.');
     }
-    if (!isSame(password, this.secret)) {
+    // Nobody knows `secret`, so an unknown name fails in the same way and time.
+    if (!isSame(password, this.passwords.get(user) ?? this.secret)) {
       this.failures.set(address, failed + 1);
-      throw new Refusal(401, 'The password is wrong.');
+      throw new Refusal(
+        401,
+        this.needs === 'user' ? 'The name or the password is wrong.' : 'The password is wrong.',
+      );
     }
   }
 }

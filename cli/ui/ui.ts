@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import type { OwnAccessJson } from '../../shared/api/access.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
@@ -13,8 +14,7 @@ import { readAssets } from './assets.ts';
 import { PageServer, type PageServerOptions } from './server.ts';
 import { Sessions } from './sessions.ts';
 import { DEFAULT_LISTEN, planSite } from './site.ts';
-
-const MIN_PASSWORD_CHARACTERS = 12;
+import { MIN_PASSWORD_CHARACTERS, readUsers, Users } from './users.ts';
 
 export const command = defineCommand({
   usage: 'ui [OPTIONS]',
@@ -30,28 +30,34 @@ export const command = defineCommand({
     'password-file': text('Ask for the password in this file instead of printing a one-time link'),
     'read-only': toggle('Refuse actions and shells'),
     url: text('Address that people open, such as https://ops.example.com/skein/'),
+    'users-file': text('Let the grants in this file sign in, each with its role. Lines are GRANT:PASSWORD'),
   },
   args: { min: 0, max: 0 },
   async run({ api, stdout, stderr, now, interrupt }, { flags }) {
     const tls = await readTls(flags.cert, flags.key);
-    const password = await readPassword(flags['password-file']);
+    const passwords = await readPasswords(flags['password-file'], flags['users-file']);
     const listen = flags.listen ?? DEFAULT_LISTEN;
     const site = planSite({
       listen,
       url: flags.url,
       hasTls: tls !== undefined,
-      hasPassword: password !== undefined,
+      hasPassword: passwords.size > 0,
     });
     await requireOverview(api);
+    const users = new Users({ api });
+    const own = await users.accessOf('');
+    if (flags['users-file'] !== undefined) {
+      await requireRoles(api, own);
+    }
     const assets = await readAssets(pathToFileURL(`${import.meta.dirname}/../../ui/`));
     const onToken = (token: string) =>
       stdout.write(`\nA browser signed in. For another one:\n\n  ${address}#token=${token}\n`);
-    const sessions = new Sessions({ now, onToken }, { password });
+    const sessions = new Sessions({ now, onToken }, { passwords });
     const command = api.endpoint.kind === 'unix' ? 'skein' : `skein -H ${api.endpoint.address}`;
     const onAction = (browser: string, action: string) =>
       stderr.write(`${new Date(now()).toISOString()} ${browser} ${oneLine(action)}\n`);
     const server = new PageServer(
-      { api, sessions, assets, onAction },
+      { users, sessions, assets, onAction },
       { site, tls, isReadOnly: flags['read-only'], command },
     );
     const port = await server.start().catch((cause: NodeJS.ErrnoException) => {
@@ -105,10 +111,32 @@ async function readTls(
   }
 }
 
-async function readPassword(file: string | undefined): Promise<string | undefined> {
-  if (file === undefined) {
-    return undefined;
+/** A daemon without roles would give every user all rights. */
+async function requireRoles(api: Client, { Name, Role }: OwnAccessJson): Promise<void> {
+  if (Role !== 'admin') {
+    throw new CliError(`--users-file needs the role admin, and ${Name} has ${Role}`);
   }
+  await api.get('/skein/access/self').catch((error: unknown) => {
+    throw error instanceof ApiError && error.status === 404
+      ? new CliError(`the daemon at ${api.endpoint.address} has no roles: upgrade skein there`)
+      : error;
+  });
+}
+
+async function readPasswords(
+  passwordFile: string | undefined,
+  usersFile: string | undefined,
+): Promise<ReadonlyMap<string, string>> {
+  if (passwordFile !== undefined && usersFile !== undefined) {
+    throw new UsageError('give --password-file or --users-file, not both');
+  }
+  if (usersFile !== undefined) {
+    return readUsers(await readTextFile(usersFile, 'file of users'), usersFile);
+  }
+  return new Map(passwordFile === undefined ? [] : [['', await readPassword(passwordFile)]]);
+}
+
+async function readPassword(file: string): Promise<string> {
   const [password = ''] = (await readTextFile(file, 'password file')).split('\n');
   if (password.length < MIN_PASSWORD_CHARACTERS) {
     throw new CliError(

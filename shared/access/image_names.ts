@@ -54,7 +54,9 @@ export function ownerOfName(name: Reference, { grant, allowances, stacks, users 
   if (own !== undefined) {
     return { kind: 'own' };
   }
-  return BUILT_TAG.test(name.tag) || repository === CARRIERS ? { kind: 'foreign', stack: '' } : { kind: 'shared' };
+  return BUILT_TAG.test(name.tag) || repository === CARRIERS
+    ? { kind: 'foreign', stack: '' }
+    : { kind: 'shared' };
 }
 
 /** Whether both are names of one thing: of one repository, or of one archive of shipped files. */

@@ -1,10 +1,19 @@
 // What the web page and `skein ui` say to each other, besides the daemon's own JSON.
+import type { OwnAccessJson } from './access.ts';
+
+/** How a browser signs in. `user` is a name with a password. */
+export type SignIn = 'token' | 'password' | 'user';
 
 /** The answer of `GET api/session`. */
 export type SessionState =
-  | { readonly kind: 'signed-out'; readonly needs: 'token' | 'password' }
+  | { readonly kind: 'signed-out'; readonly needs: SignIn }
   /** `command` reaches the same daemon, for example `skein -H ssh://h1`. */
-  | { readonly kind: 'signed-in'; readonly isReadOnly: boolean; readonly command: string };
+  | {
+      readonly kind: 'signed-in';
+      readonly isReadOnly: boolean;
+      readonly command: string;
+      readonly access: OwnAccessJson;
+    };
 
 /** The body of `POST api/action`. With `StackRollback`, these are all the changes that the page can make. */
 export type Action =

@@ -318,6 +318,54 @@ describe('the web page', () => {
     await guest.getByLabel('Password').waitFor();
   });
 
+  test('shows each user only the actions of the role', async () => {
+    const folder = await mkdtemp(`${tmpdir()}/skt-ui-`);
+    onTestFinished(() => rm(folder, { recursive: true, force: true }));
+    await writeFile(
+      `${folder}/users`,
+      ['viewer', 'ci', 'boss'].map((name) => `${name}:${SECRET}\n`).join(''),
+    );
+    const grants = { viewer: '--role view', ci: '--role deploy --stack roles', boss: '--role admin' };
+    for (const [name, flags] of Object.entries(grants)) {
+      await skein(`access add ${name} ${flags}`);
+    }
+    const label = 'com.docker.stack.namespace=roles';
+    await skein(`service create -d --replicas=0 --name=roles_web --label=${label} ${WEB_IMAGE}`);
+    const url = await browser.serve(`unix://${socketOf('h2')}`, [
+      '--listen=0',
+      `--users-file=${folder}/users`,
+    ]);
+    const guest = await browser.newPage();
+    onTestFinished(() => guest.close());
+    const offered: Record<string, string[]> = {};
+    for (const name of Object.keys(grants)) {
+      await guest.goto(url);
+      await guest.getByLabel('Name').fill(name);
+      await guest.getByLabel('Password').fill(SECRET);
+      await guest.keyboard.press('Enter');
+      await guest.getByText(`${name}: `).waitFor();
+      offered[name] = [];
+      for (const [kind, title] of [
+        ['service', 'roles_web'],
+        ['service', 'web'],
+        ['node', 'h2'],
+      ] as const) {
+        await guest.goto(`${url}#/${kind}/${title}`);
+        await guest.getByRole('heading', { name: title, exact: true }).waitFor();
+        const words = await guest.getByText(/^(Logs|Scale|Drain)$/).allTextContents();
+        offered[name].push(words.join(' '));
+      }
+      await guest.getByRole('button', { name: 'Sign out' }).click();
+      await guest.getByLabel('Name').waitFor();
+    }
+    expect(offered).toEqual({
+      viewer: ['Logs', 'Logs', ''],
+      ci: ['Logs Scale', '', ''],
+      boss: ['Logs Scale', 'Logs Scale', 'Drain'],
+    });
+    await skein('service rm roles_web');
+  });
+
   test('has received no value of an environment', () => {
     expect(received).toContain(WEB_IMAGE);
     expect(received).not.toContain(SECRET);

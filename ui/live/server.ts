@@ -22,8 +22,8 @@ export async function call<T>(method: string, path: string, body?: object): Prom
   return answer;
 }
 
-export async function signIn(secret: string): Promise<void> {
-  const { key } = await call<{ readonly key: string }>('POST', 'session', { secret });
+export async function signIn(secret: string, name: string): Promise<void> {
+  const { key } = await call<{ readonly key: string }>('POST', 'session', { secret, name });
   localStorage.setItem(KEY_NAME, key);
 }
 

@@ -4,6 +4,7 @@ import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact
 import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
 import type { OverviewLine } from '../../shared/api/overview.ts';
 import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
+import { NO_RIGHTS } from '../model/rights.ts';
 import { leadOf } from './clock.ts';
 import { call, follow } from './server.ts';
 
@@ -18,7 +19,7 @@ const NO_FIGURES: Figures = { nodes: new Map(), tasks: new Map(), services: new 
 export const World = createContext({
   cluster: NO_CLUSTER,
   figures: NO_FIGURES,
-  isReadOnly: true,
+  rights: NO_RIGHTS,
   command: 'skein',
 });
 

@@ -30,7 +30,8 @@ interface LogsProps {
 }
 
 export function LogsPage({ of, name, services, taskId }: LogsProps) {
-  const { cluster, isReadOnly } = useWorld();
+  const { cluster, rights } = useWorld();
+  const hasShell = services.every(({ Stack }) => rights.changes(Stack));
   const ids = services.map(({ ID }) => ID);
   const [range, setRange] = useState(WHOLE_RANGE);
   const { lines, trouble, tail, isCaughtUp } = useLogs(
@@ -39,7 +40,7 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
   );
   const [search, setSearch] = useState('');
   const [held, setHeld] = useState<readonly NumberedLine[]>();
-  const [shellTask, setShellTask] = useState(isReadOnly ? undefined : cluster.tasks.get(taskId));
+  const [shellTask, setShellTask] = useState(hasShell ? cluster.tasks.get(taskId) : undefined);
   const running = inOrder(
     cluster.looks,
     ids.flatMap((id) => serving(cluster, id)),
@@ -62,7 +63,7 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
           value={held === undefined}
           onChange={(follows) => setHeld(follows ? undefined : lines)}
         />
-        {!isReadOnly && (shellTask ?? running[0]) && (
+        {hasShell && (shellTask ?? running[0]) && (
           <Switch
             label="Shell"
             value={shellTask !== undefined}

@@ -36,7 +36,7 @@ interface OfService {
 }
 
 export function ServicePage({ service, taskId }: OfService & { readonly taskId: string }) {
-  const { cluster, figures } = useWorld();
+  const { cluster, figures, rights } = useWorld();
   const now = useFaultTime();
   const { ID, Name, Running, Wanted } = service;
   const [span, setSpan] = useState<Span>();
@@ -57,9 +57,11 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
           </span>
         }
       >
-        <a class="button" href={href('service-logs', Name)}>
-          Logs
-        </a>
+        {rights.readsLogs(service.Stack) && (
+          <a class="button" href={href('service-logs', Name)}>
+            Logs
+          </a>
+        )}
         <Actions service={service} />
       </Heading>
       <div class="card tiles">
@@ -120,6 +122,7 @@ function Actions({ service }: OfService) {
     <>
       {service.Mode === 'replicated' && (
         <ActionButton
+          stack={service.Stack}
           verb="Scale"
           name={name}
           action={{ kind: 'scale', id, replicas }}
@@ -145,6 +148,7 @@ function Actions({ service }: OfService) {
         </ActionButton>
       )}
       <ActionButton
+        stack={service.Stack}
         verb={isJob(service) ? 'Rerun' : 'Restart'}
         name={name}
         action={{ kind: 'restart', id }}
@@ -158,6 +162,7 @@ function Actions({ service }: OfService) {
       </ActionButton>
       {PreviousImage !== undefined && (
         <ActionButton
+          stack={service.Stack}
           verb="Roll back"
           name={name}
           action={{ kind: 'rollback', id }}

@@ -42,6 +42,7 @@ export function ServicesPage() {
 
 export function StacksPage() {
   const { services, controls } = useServices();
+  const { rights } = useWorld();
   const stacks = [...groupBy(services, ({ Stack }) => Stack)].filter(([name]) => name !== '');
   return (
     <>
@@ -56,9 +57,11 @@ export function StacksPage() {
               <a class="button" aria-label={`History of ${name}`} href={href('stack-history', name)}>
                 History
               </a>
-              <a class="button" aria-label={`Logs of ${name}`} href={href('stack-logs', name)}>
-                Logs
-              </a>
+              {rights.readsLogs(name) && (
+                <a class="button" aria-label={`Logs of ${name}`} href={href('stack-logs', name)}>
+                  Logs
+                </a>
+              )}
             </>
           }
         >

@@ -1,17 +1,19 @@
 // What a browser without a session sees.
 import { useState } from 'preact/hooks';
+import type { SignIn } from '../../shared/api/ui_messages.ts';
 
 interface SignInProps {
-  readonly needs: 'token' | 'password';
+  readonly needs: SignIn;
   readonly trouble: string;
-  readonly onPassword: (password: string) => void;
+  readonly onPassword: (password: string, name: string) => void;
 }
 
 export function SignInPage({ needs, trouble, onPassword }: SignInProps) {
   const [password, setPassword] = useState('');
+  const [name, setName] = useState('');
   const submit = (event: Event) => {
     event.preventDefault();
-    onPassword(password);
+    onPassword(password, name);
   };
   return (
     <main class="gate">
@@ -30,6 +32,17 @@ export function SignInPage({ needs, trouble, onPassword }: SignInProps) {
           </p>
         ) : (
           <>
+            {needs === 'user' && (
+              <label>
+                Name
+                <input
+                  type="text"
+                  autocomplete="username"
+                  required
+                  onInput={(event) => setName(event.currentTarget.value)}
+                />
+              </label>
+            )}
             <label>
               Password
               <input

@@ -88,6 +88,7 @@ function RollbackButton({ stack, to, newest, onBegun }: RollbackProps) {
   const [after, setAfter] = useState(newest);
   return (
     <ActionButton
+      stack={stack}
       verb="Roll back"
       name={`${stack} to release ${to}`}
       action={{ kind: 'rollback-stack', stack, to, after }}

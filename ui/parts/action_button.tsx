@@ -1,4 +1,4 @@
-// A button that changes the cluster. It first says what will happen and shows the command line. A read-only page has none.
+// A button that changes the cluster. It first says what will happen and shows the command line. Only a user who may press it sees it.
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Action, ActionResult, StackRollback } from '../../shared/api/ui_messages.ts';
@@ -7,6 +7,8 @@ import { useWorld } from '../live/world.ts';
 import { CommandLine } from './command_line.tsx';
 
 interface ActionProps {
+  /** Of the service or release, and empty if that has none. Absent: the action is about a node. */
+  readonly stack?: string;
   readonly verb: string;
   readonly name: string;
   readonly action: Action | StackRollback;
@@ -22,7 +24,11 @@ export function ActionButton(props: ActionProps) {
     props.onOpen?.();
     setOpen(true);
   };
-  return useWorld().isReadOnly ? null : (
+  const { rights } = useWorld();
+  if (!(props.stack === undefined ? rights.changesNodes : rights.changes(props.stack))) {
+    return null;
+  }
+  return (
     <>
       <button type="button" aria-haspopup="dialog" onClick={open}>
         {props.verb}

@@ -19,7 +19,7 @@ interface TaskTableProps {
 }
 
 export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
-  const { cluster, figures, isReadOnly } = useWorld();
+  const { cluster, figures, rights } = useWorld();
   const [pickedId, setPickedId] = useState(chosenId || undefined);
   const healthOf = (task: TaskSummary) => taskHealth(task, cluster.nodes.get(task.NodeID));
   const rank = (task: TaskSummary) =>
@@ -34,15 +34,16 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
   const name = (task: TaskSummary) => taskName(cluster.looks, task);
   const actions = (task: TaskSummary) => (
     <>
-      {!isReadOnly && healthOf(task).tone === 'good' && (
-        <a
-          class="button quiet extra"
-          aria-label={`Shell in ${name(task)}`}
-          href={href('service-logs', cluster.looks.get(task.ServiceID)?.name ?? '', task.ID)}
-        >
-          Shell
-        </a>
-      )}
+      {rights.changes(cluster.services.get(task.ServiceID)?.Stack ?? '') &&
+        healthOf(task).tone === 'good' && (
+          <a
+            class="button quiet extra"
+            aria-label={`Shell in ${name(task)}`}
+            href={href('service-logs', cluster.looks.get(task.ServiceID)?.name ?? '', task.ID)}
+          >
+            Shell
+          </a>
+        )}
       <button
         type="button"
         class="quiet"

@@ -111,7 +111,11 @@ async function openCache(mount: CacheMount, tools: StepTools): Promise<string> {
     return setAccess(directory, mount);
   };
   const id = request.fence === undefined ? mount.id : JSON.stringify([request.fence.space, mount.id]);
-  const { path, close } = await caches.open({ ...mount, id, isFresh: cache.beginsFresh(mount.id) }, fill, signal);
+  const { path, close } = await caches.open(
+    { ...mount, id, isFresh: cache.beginsFresh(mount.id) },
+    fill,
+    signal,
+  );
   space.defer(close);
   return path;
 }

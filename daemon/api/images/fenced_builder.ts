@@ -8,7 +8,10 @@ import type { Builder } from '../../../worker/build/builder.ts';
 import { networkNames } from '../../../worker/plain_container/api.ts';
 import { ImageRights, type ImageRightsBackend } from './image_rights.ts';
 
-export type BuildService = Pick<Builder, 'agents' | 'runDirectory' | 'build' | 'readRemote' | 'usage' | 'prune'>;
+export type BuildService = Pick<
+  Builder,
+  'agents' | 'runDirectory' | 'build' | 'readRemote' | 'usage' | 'prune'
+>;
 
 type Backend = ImageRightsBackend & { readonly builder: BuildService };
 

@@ -57,7 +57,9 @@ async function pullImage(
   const platform = query.string('platform');
   const rights = rightsOf(reply);
   // All tags of a repository may include one that was made here.
-  await (isRepository(reference) ? rights?.checkNaming(fullName(reference)) : rights?.checkPull(fullName(reference), platform));
+  await (isRepository(reference)
+    ? rights?.checkNaming(fullName(reference))
+    : rights?.checkPull(fullName(reference), platform));
   const auth = registryAuth(request);
   const options: PullOptions = {
     signal: callContext(reply).signal,

@@ -24,14 +24,21 @@ const idIn = (answer: string) => /"ID":"(sha256:\w+)"/.exec(answer)?.[1] ?? '';
 
 function createService(as: string, Name: string, Image: string, Mounts: object[] = []) {
   const Labels = { 'com.docker.stack.namespace': Name.split('_')[0] };
-  return ask(as, 'POST /services/create', { Name, Labels, TaskTemplate: { ContainerSpec: { Image, Mounts } } });
+  return ask(as, 'POST /services/create', {
+    Name,
+    Labels,
+    TaskTemplate: { ContainerSpec: { Image, Mounts } },
+  });
 }
 
 /** Runs the command that a refusal advises. */
 async function followAdvice(refusal: string): Promise<void> {
-  const [, stack, kind, value = ''] = /skein access allow '?([^ ']+)'? (\w+)(?:=([^"\\]+))?/.exec(refusal) ?? [];
+  const [, stack, kind, value = ''] =
+    /skein access allow '?([^ ']+)'? (\w+)(?:=([^"\\]+))?/.exec(refusal) ?? [];
   const before = bed.backend.accessBook.allowances.length;
-  expect(await ask('root', `POST /skein/access/allowances?stack=${stack}&kind=${kind}&value=${value}`)).toMatch(/^204/);
+  expect(
+    await ask('root', `POST /skein/access/allowances?stack=${stack}&kind=${kind}&value=${value}`),
+  ).toMatch(/^204/);
   await expect.poll(() => bed.backend.accessBook.allowances.length).toBe(before + 1);
 }
 
@@ -44,7 +51,9 @@ beforeAll(async () => {
   await bed.addGrant({ name: 'ci', role: 'deploy', stacks: ['shop'] });
   await bed.addGrant({ name: 'previews', role: 'deploy', stacks: ['billing-*'] });
   await build('root', 'FROM scratch\nENV BASE=1', 't=base:1');
-  foreignId = idIn(await build('root', 'FROM scratch\nENV KEY=hidden', 't=billing-api-server:1&t=corp/billing:1'));
+  foreignId = idIn(
+    await build('root', 'FROM scratch\nENV KEY=hidden', 't=billing-api-server:1&t=corp/billing:1'),
+  );
   expect(await createService('root', 'billing_api-server', 'billing-api-server:1')).toMatch(/^201/);
   expect(await createService('root', 'shop-admin_web', 'shop-admin-web:1')).toMatch(/^201/);
   expect(await createService('root', 'other_web', 'shop-lent:1')).toMatch(/^201/);
@@ -108,7 +117,9 @@ describe("another stack's image", () => {
   it('cannot be mounted as shipped files', async () => {
     const Labels = { 'skein.files.image': `localhost/skein-files:shop_x.1@${foreignId}` };
     const mount = { Type: 'volume', Source: 'shop_x', Target: '/x', VolumeOptions: { Labels } };
-    expect(await createService('ci', 'shop_loot', 'base:1', [mount])).toContain('stack billing has the image name');
+    expect(await createService('ci', 'shop_loot', 'base:1', [mount])).toContain(
+      'stack billing has the image name',
+    );
   });
 
   it('is not won by a stack with a longer name', async () => {
@@ -123,8 +134,14 @@ describe('a name', () => {
   it.each([...NAMES, 'localhost/skein-files:billing_x.1'])('%s cannot be given to an image', async (name) => {
     const before = bed.images.find(name)?.id;
     const archive = tarOfFiles({
-      'manifest.json': JSON.stringify([{ Config: 'config.json', RepoTags: [name.includes(':') ? name : `${name}:latest`], Layers: [] }]),
-      'config.json': JSON.stringify({ os: 'linux', architecture: 'amd64', rootfs: { type: 'layers', diff_ids: [] } }),
+      'manifest.json': JSON.stringify([
+        { Config: 'config.json', RepoTags: [name.includes(':') ? name : `${name}:latest`], Layers: [] },
+      ]),
+      'config.json': JSON.stringify({
+        os: 'linux',
+        architecture: 'amd64',
+        rootfs: { type: 'layers', diff_ids: [] },
+      }),
     });
     for (const answer of [
       await build('ci', 'FROM scratch\nENV A=b', `t=${name}`),
@@ -142,7 +159,9 @@ describe('a name', () => {
     expect(await ask('ci', 'POST /images/create?fromImage=base&tag=1')).toMatch(/^403/);
     expect(await ask('ci', 'POST /images/create?fromImage=base')).toMatch(/^403/);
     expect(await build('ci', 'FROM base:1\nENV A=b', 'pull=1')).toContain('ci may not use');
-    expect(await ask('ci', 'POST /images/create?fromImage=postgres&tag=16&platform=linux/s390x')).toMatch(/^403/);
+    expect(await ask('ci', 'POST /images/create?fromImage=postgres&tag=16&platform=linux/s390x')).toMatch(
+      /^403/,
+    );
     expect(bed.images.find('base:1')?.id).toBe(before);
   });
 

@@ -47,11 +47,16 @@ export class ImageRights {
   readonly grant: Grant;
   private readonly signal: AbortSignal;
   private readonly services = once(() =>
-    allServices(this.backend.node.control(), { filters: {}, status: false }, ownCall(this.signal), ({ service: { spec } }) => ({
-      name: spec.name,
-      stack: spec.labels[STACK_LABEL] ?? '',
-      images: namesIn(spec.task.container).flatMap((one) => parseNameIfValid(one) ?? []),
-    })),
+    allServices(
+      this.backend.node.control(),
+      { filters: {}, status: false },
+      ownCall(this.signal),
+      ({ service: { spec } }) => ({
+        name: spec.name,
+        stack: spec.labels[STACK_LABEL] ?? '',
+        images: namesIn(spec.task.container).flatMap((one) => parseNameIfValid(one) ?? []),
+      }),
+    ),
   );
 
   constructor(backend: ImageRightsBackend, grant: Grant, signal: AbortSignal) {
@@ -149,7 +154,8 @@ export class ImageRights {
       throw this.closed(`image ${id} has no name, so it may be another stack's`);
     }
     // Its registry would give it to others too. And so a further name closes no public image for everybody else.
-    const isPulled = repoDigests.length > 0 && owners.slice(repoTags.length).some(({ kind }) => kind === 'shared');
+    const isPulled =
+      repoDigests.length > 0 && owners.slice(repoTags.length).some(({ kind }) => kind === 'shared');
     if (!isPulled && !owners.some(({ kind }) => kind === 'own')) {
       for (const [at, name] of names.entries()) {
         this.refuseForeign(name, owners[at]);
@@ -183,7 +189,11 @@ export class ImageRights {
 
   private needsName(name: Reference, what: string): SkeinError {
     const { spec } = this.grant;
-    return needsAllowance(spec, what, { stack: spec.stacks[0] ?? '', kind: 'image', value: repositoryName(name) });
+    return needsAllowance(spec, what, {
+      stack: spec.stacks[0] ?? '',
+      kind: 'image',
+      value: repositoryName(name),
+    });
   }
 
   private closed(reason: string): SkeinError {

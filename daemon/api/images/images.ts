@@ -205,7 +205,10 @@ function loadImages(
     answerWithProgress(reply, log, async (send) => {
       try {
         const rights = rightsOf(reply);
-        const loaded = await images.load(archive, { signal, checkName: async (name) => rights?.checkNaming(name) });
+        const loaded = await images.load(archive, {
+          signal,
+          checkName: async (name) => rights?.checkNaming(name),
+        });
         request.made = loaded.map(({ id, repoTags }) => repoTags.join(' ') || id).join(' ');
         sendLoaded(loaded, send);
       } catch (error) {

@@ -109,7 +109,11 @@ export function readCreation(request: FastifyRequest, backend: ServiceBackend, c
   );
 }
 
-export async function pinnedCreation({ json, auth }: SentSpec, backend: ServiceBackend, context: CallContext) {
+export async function pinnedCreation(
+  { json, auth }: SentSpec,
+  backend: ServiceBackend,
+  context: CallContext,
+) {
   const spec = withRegistryAuth(readServiceSpec(json), auth);
   await imageRights(backend, context)?.checkContainer(spec.task.container, undefined);
   return backend.clusterImages.pinner.pin(spec, context);

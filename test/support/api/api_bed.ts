@@ -28,6 +28,8 @@ import type { LogMessage, LogService } from '../../../shared/protocol/logs.ts';
 import { AccessBook } from '../../../daemon/access/access_book.ts';
 import { AccessFeed } from '../../../manager/access/feed.ts';
 import { AccessCalls } from '../../../manager/access/service.ts';
+import type { GrantSpec } from '../../../shared/model/access.ts';
+import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { AccessService } from '../../../shared/protocol/access.ts';
 import type { AlertService } from '../../../shared/protocol/alerts.ts';
 import type { OverviewService } from '../../../shared/protocol/overview.ts';
@@ -212,6 +214,8 @@ export interface ApiBed extends Harness {
   readonly node: SimulatedNode;
   readonly images: LocalImageStore;
   readonly backend: Backend;
+  /** Resolves when the daemon knows it. */
+  addGrant(spec: Pick<GrantSpec, 'name' | 'role' | 'stacks'>): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -266,6 +270,19 @@ export async function apiBed(
     node: simulated,
     images,
     backend,
+    addGrant: async (spec) => {
+      await control.store.update((tx) => {
+        const self = tx.get('node', SELF) ?? fail();
+        const description = self.description ?? fail();
+        const engine = { ...description.engine, plugins: FEATURE_PLUGINS };
+        tx.update('node', { ...self, description: { ...description, engine } });
+      });
+      const context = { peer: { kind: 'local' }, signal: closing.signal } as const;
+      await simulated.access().addGrant({ ...spec, sshKeys: [], endsAt: 0, createdBy: 'root' }, context);
+      while (!backend.accessBook.grants.has(spec.name)) {
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+    },
     close: async () => {
       closing.abort();
       await app.close();
