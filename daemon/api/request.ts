@@ -8,8 +8,16 @@ import type { CallContext } from '../../shared/protocol/peer.ts';
 import { Fields } from './fields.ts';
 import { peerOf } from './access/caller.ts';
 
+const CONTEXT = Symbol('context');
+
 /** The operator behind the local socket; aborted when the client goes away. */
 export function callContext(reply: FastifyReply): CallContext {
+  const context: CallContext = Reflect.get(reply, CONTEXT) ?? newContext(reply);
+  Reflect.set(reply, CONTEXT, context);
+  return context;
+}
+
+function newContext(reply: FastifyReply): CallContext {
   const controller = new AbortController();
   reply.raw.once('close', () =>
     controller.abort(new SkeinError('unavailable', 'client-gone', 'the client went away')),

@@ -325,9 +325,13 @@ describe('the web page', () => {
       `${folder}/users`,
       ['viewer', 'ci', 'boss'].map((name) => `${name}:${SECRET}\n`).join(''),
     );
-    const grants = { viewer: '--role view', ci: '--role deploy --stack roles', boss: '--role admin' };
-    for (const [name, flags] of Object.entries(grants)) {
-      await skein(`access add ${name} ${flags}`);
+    const grants = {
+      viewer: { Role: 'view' },
+      ci: { Role: 'deploy', Stacks: ['roles'] },
+      boss: { Role: 'admin' },
+    };
+    for (const [Name, grant] of Object.entries(grants)) {
+      await cluster.on('h2').call('POST', '/skein/access/grants', { Name, ...grant });
     }
     const label = 'com.docker.stack.namespace=roles';
     await skein(`service create -d --replicas=0 --name=roles_web --label=${label} ${WEB_IMAGE}`);

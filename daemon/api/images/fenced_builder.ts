@@ -1,5 +1,6 @@
 // The builder as a grant without all rights gets it. Its builds share no cache with those of other stacks, read none of their
 // images, and reach nothing of the host.
+import { type AllowanceKind, isAllowed } from '../../../shared/access/allowances.ts';
 import { needsAllowance, needsRole } from '../../../shared/access/errors.ts';
 import { sharesStack } from '../../../shared/access/image_names.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -49,11 +50,9 @@ export function fencedBuilder(backend: Backend, grantId: Id): BuildService {
 
 function fenceOf({ accessBook }: Backend, rights: ImageRights): BuildFence {
   const { spec } = rights.grant;
-  const need = (what: string, kind: string, value: string): void => {
-    const isAllowed = accessBook.allowances.some(
-      (one) => one.kind === kind && one.value === value && sharesStack(spec, one.stack),
-    );
-    if (!isAllowed) {
+  const need = (what: string, kind: AllowanceKind, value: string): void => {
+    const ofGrant = accessBook.allowances.filter(({ stack }) => sharesStack(spec, stack));
+    if (!ofGrant.some((one) => isAllowed([one], { stack: one.stack, kind, value }))) {
       throw needsAllowance(spec, what, { stack: spec.stacks[0] ?? '', kind, value });
     }
   };
