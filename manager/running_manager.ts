@@ -15,7 +15,7 @@ import type { FigureService } from '../shared/protocol/figures.ts';
 import type { LogService } from '../shared/protocol/logs.ts';
 import type { HistoryService } from '../shared/protocol/history.ts';
 import type { ManagerConfig } from '../shared/protocol/manager_process.ts';
-import type { CallContext } from '../shared/protocol/peer.ts';
+import type { CallContext, Peer } from '../shared/protocol/peer.ts';
 import type { RaftTransportService } from '../shared/protocol/raft.ts';
 import type { Random } from '../shared/random.ts';
 import { client } from '../shared/rpc/client.ts';
@@ -28,6 +28,7 @@ import { RpcServer } from '../shared/rpc/server.ts';
 import type { AccessService } from '../shared/protocol/access.ts';
 import { accessFeedMethods, accessMethods } from '../shared/wire/methods/access.ts';
 import { AccessFeed } from './access/feed.ts';
+import { requireMethodRole } from './access/method_roles.ts';
 import { AccessCalls } from './access/service.ts';
 import { alertMethods } from '../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../shared/wire/methods/backup.ts';
@@ -203,8 +204,14 @@ export class RunningManager {
       },
       hostAndPort(config.listenAddress),
     );
-    this.cluster = new RpcServer({ listener: this.listener, clock, log });
-    this.local = new RpcServer({ listener: new UnixListener({}, { path: config.socket }), clock, log });
+    const authorize = (path: string, peer: Peer) => requireMethodRole(store.view, path, peer, clock.now());
+    this.cluster = new RpcServer({ listener: this.listener, clock, log, authorize });
+    this.local = new RpcServer({
+      listener: new UnixListener({}, { path: config.socket }),
+      clock,
+      log,
+      authorize,
+    });
     const manager: ManagerService = { getState: async () => this.state() };
     const atLeaderControl = guardEarlierLeader(atLeader(controlMethods, control), {
       store,

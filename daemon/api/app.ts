@@ -11,6 +11,7 @@ import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
 import { identify } from './access/caller.ts';
+import { Gate } from './access/gate.ts';
 import { logChanges } from './audit.ts';
 import { httpStatus, nameFullDisk } from './errors.ts';
 import { Forwarder } from './remote/forwarder.ts';
@@ -85,6 +86,7 @@ export async function buildApi(
     sendError(nameFullDisk(error), request, reply, log),
   );
   app.setNotFoundHandler((request, reply) => notFound(request, reply));
+  const gate = new Gate({ backend }, app);
   const forwarder = forwards ? new Forwarder({ backend, log }, app) : undefined;
   const forward: Forwarder['forwardUpgrade'] | undefined =
     forwarder && ((upgrade) => forwarder.forwardUpgrade(upgrade));
@@ -97,7 +99,10 @@ export async function buildApi(
       { app, log },
       {
         serves,
-        admit: async ({ request }) => identify(request, backend.accessBook),
+        admit: async (upgrade) => {
+          identify(upgrade.request, backend.accessBook);
+          return await gate.admitUpgrade(upgrade);
+        },
         ...(forward !== undefined && { forward }),
       },
     ),

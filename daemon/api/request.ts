@@ -6,23 +6,29 @@ import { SkeinError } from '../../shared/errors.ts';
 import type { Filters, Page } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { Fields } from './fields.ts';
-import { peerOf } from './access/caller.ts';
+import { type Caller, limitedCallerOf, peerOf } from './access/caller.ts';
+
+export interface RequestContext extends CallContext {
+  /** Undefined for a client with all rights. */
+  readonly caller?: Caller | undefined;
+}
 
 const CONTEXT = Symbol('context');
 
 /** The operator behind the local socket; aborted when the client goes away. */
-export function callContext(reply: FastifyReply): CallContext {
-  const context: CallContext = Reflect.get(reply, CONTEXT) ?? newContext(reply);
+export function callContext(reply: FastifyReply): RequestContext {
+  const context: RequestContext = Reflect.get(reply, CONTEXT) ?? newContext(reply);
   Reflect.set(reply, CONTEXT, context);
   return context;
 }
 
-function newContext(reply: FastifyReply): CallContext {
+function newContext(reply: FastifyReply): RequestContext {
   const controller = new AbortController();
   reply.raw.once('close', () =>
     controller.abort(new SkeinError('unavailable', 'client-gone', 'the client went away')),
   );
-  return { peer: peerOf(reply.request.raw), signal: controller.signal };
+  const { raw } = reply.request;
+  return { peer: peerOf(raw), signal: controller.signal, caller: limitedCallerOf(raw) };
 }
 
 /** The largest time that a Date holds, in seconds. */
@@ -42,6 +48,14 @@ export class Query {
   strings(name: string): string[] {
     const value = this.values[name];
     return (Array.isArray(value) ? value : [value]).filter((item) => typeof item === 'string');
+  }
+
+  /** All values in one spelling, with the question mark. Empty if there are none. */
+  text(): string {
+    const pairs = Object.keys(this.values).flatMap((name) =>
+      this.strings(name).map((value) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`),
+    );
+    return pairs.length === 0 ? '' : `?${pairs.join('&')}`;
   }
 
   /** Docker's booleans: everything is true except an empty value, `0`, `no`, `false` and `none`. */

@@ -25,8 +25,14 @@ export interface ForwardableUpgrade extends Pick<UpgradeRequest, 'request' | 'so
   readonly url: string;
 }
 
+export interface RoutedUpgrade extends UpgradeRequest, ForwardableUpgrade {
+  /** Such as `/containers/:id/attach`. If no route matches, it is in no table. */
+  readonly route: string;
+}
+
 interface UpgradeRoute {
   readonly method: string;
+  readonly pattern: string;
   readonly path: RegExp;
   readonly serve: (upgrade: UpgradeRequest) => void | Promise<void>;
 }
@@ -35,7 +41,7 @@ export class Upgrades {
   private readonly log: Logger;
   private readonly serves: (path: string) => boolean;
   private readonly forward: ((upgrade: ForwardableUpgrade) => Promise<boolean>) | undefined;
-  private readonly admit: (upgrade: ForwardableUpgrade) => Promise<void>;
+  private readonly admit: (upgrade: RoutedUpgrade) => Promise<RoutedUpgrade>;
   private readonly routes: UpgradeRoute[] = [];
   private readonly sockets = new Set<Duplex>();
 
@@ -44,8 +50,8 @@ export class Upgrades {
     { app, log }: { readonly app: FastifyInstance; readonly log: Logger },
     options: {
       readonly serves: (path: string) => boolean;
-      /** Runs before all else, and throws if the client may not make this call. */
-      readonly admit: (upgrade: ForwardableUpgrade) => Promise<void>;
+      /** Runs before all else, and throws if the client may not make this call. Returns the call as it was checked. */
+      readonly admit: (upgrade: RoutedUpgrade) => Promise<RoutedUpgrade>;
       /** Sends the connection to another node, if the call is about a container there. */
       readonly forward?: (upgrade: ForwardableUpgrade) => Promise<boolean>;
     },
@@ -70,7 +76,12 @@ export class Upgrades {
    * @param serve answers on the socket. The client gets what it throws as an error.
    */
   add(method: 'GET' | 'POST', path: string, serve: UpgradeRoute['serve']): void {
-    this.routes.push({ method, path: new RegExp(`^${path.replace(':id', '([^/]+)')}$`), serve });
+    this.routes.push({
+      method,
+      pattern: path,
+      path: new RegExp(`^${path.replace(':id', '([^/]+)')}$`),
+      serve,
+    });
   }
 
   /** Closes the connection when the daemon stops. Also for a connection that left HTTP without an upgrade. */
@@ -85,18 +96,19 @@ export class Upgrades {
   private async dispatch(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const { method = '' } = request;
     const url = stripVersion(request.url ?? '');
-    await this.admit({ request, url, socket, head });
-    if ((await this.forward?.({ request, url, socket, head })) === true) {
-      return;
-    }
     const [, path = '', text = ''] = /^([^?]*)\??(.*)$/s.exec(url) ?? [];
     const route = this.routes.find((one) => one.method === method && one.path.test(path));
+    const id = decoded(route?.path.exec(path)?.[1] ?? '');
+    const query = new Query({ query: Object.fromEntries(new URLSearchParams(text)) });
+    const pattern = route?.pattern ?? 'with this upgrade';
+    const upgrade = await this.admit({ request, socket, head, url, id, query, route: pattern });
+    if ((await this.forward?.(upgrade)) === true) {
+      return;
+    }
     if (route === undefined || !this.serves(path)) {
       throw notImplemented(`an upgraded connection for ${method} ${url}`);
     }
-    const id = decoded(route.path.exec(path)?.[1] ?? '');
-    const query = new Query({ query: Object.fromEntries(new URLSearchParams(text)) });
-    await route.serve({ request, socket, head, id, query });
+    await route.serve(upgrade);
   }
 }
 

@@ -120,6 +120,11 @@ export class TaskContainers {
     return taskEnding(this.dependencies, taskId, record).remove({ force: false, keepsLog: true });
   }
 
+  taskOf(container: TaskContainer): ContainerTask | undefined {
+    const { taskId } = container.view();
+    return this.dependencies.tasks().find(({ id }) => id === taskId);
+  }
+
   isRunning(taskId: Id): boolean {
     return this.dependencies.runtime.get(taskId)?.phase === 'running';
   }

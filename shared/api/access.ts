@@ -15,6 +15,11 @@ export const GRANT_NAME_RULE =
   'the name of a grant has at most 64 letters, digits, dots, hyphens and underscores, and begins with a letter or digit';
 export const STACK_PATTERN = /^(?:\*|[a-zA-Z0-9][\w-]{0,62}\*?)$/;
 
+/** Stands in an answer for a value that the client's role may not see. */
+export const HIDDEN = '<hidden>';
+/** Stands for the labels that the role may not see. A spec with hidden parts always has it. */
+export const HIDDEN_LABEL = 'skein.hidden';
+
 export function isAtLeast(role: Role, least: Role): boolean {
   return ROLES.indexOf(role) >= ROLES.indexOf(least);
 }

@@ -52,3 +52,8 @@ export function hasEnded({ endsAt }: GrantSpec, now: number): boolean {
 export function coversStack({ role, stacks }: GrantSpec, stack: string): boolean {
   return role === 'admin' || stacks.some((pattern) => matchesStack(pattern, stack));
 }
+
+/** True if the grant may change the stack, and so sees it whole. */
+export function ownsStack(grant: GrantSpec, stack: string): boolean {
+  return grant.role !== 'view' && coversStack(grant, stack);
+}

@@ -18,7 +18,7 @@ import type { Clock } from '../clock.ts';
 import { assert } from '../errors.ts';
 import type { Startable } from '../lifecycle.ts';
 import type { Logger } from '../log.ts';
-import type { CallContext } from '../protocol/peer.ts';
+import type { CallContext, Peer } from '../protocol/peer.ts';
 import { CallScope } from './call_scope.ts';
 import { readAll, sameBytes, writeAll } from './flow.ts';
 import { Gate } from './guard/gate.ts';
@@ -39,6 +39,8 @@ export interface RpcServerDependencies {
   readonly listener: RpcListener;
   readonly clock: Clock;
   readonly log: Logger;
+  /** Runs before each call that the gate lets in, and throws if the caller's grant does not allow it. */
+  readonly authorize?: (path: string, peer: Peer) => void;
 }
 
 /** Runs the implementation with (request or messages, context), or with the context alone. */
@@ -186,6 +188,7 @@ export class RpcServer implements Startable {
       const allowed = this.allowed.get(call.metadata);
       assert(allowed !== undefined, 'the gate has seen every call');
       this.allowed.delete(call.metadata);
+      this.dependencies.authorize?.(method.path, allowed.caller.peer);
       const request =
         call.request === undefined
           ? readAll(call, allowed.readNext, (bytes) => scope.decodeRequest(bytes), scope.signal)

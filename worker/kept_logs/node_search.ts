@@ -1,5 +1,6 @@
 // Searches the logs that this node has of some services: those of its containers, and the kept ones. The lines of all tasks
 // come in order of time. Knows nothing of other nodes.
+import { matchesStack } from '../../shared/api/access.ts';
 import { type FoundLine, type LoggedTask, type LogRecord, recordsOf } from '../../shared/api/log_search.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { linePattern } from '../../shared/logging/line_pattern.ts';
@@ -22,6 +23,8 @@ const WRITE_DELAY_MS = 100;
 export interface LogQuery {
   /** With a stack, only its tasks count: all of them, or those of `services`. */
   readonly stack: string;
+  /** Patterns of the stacks whose logs the client may read. Absent: it may read all logs. */
+  readonly within?: readonly string[] | undefined;
   /** Names or ids. */
   readonly services: readonly string[];
   /** The beginning of a task's id. Empty: no task by itself. */
@@ -110,7 +113,10 @@ async function candidatesOf(
   return [...candidates.values()];
 }
 
-function isNamed(id: Id, label: TaskLabel, { stack, services, task }: LogQuery): boolean {
+function isNamed(id: Id, label: TaskLabel, { stack, within, services, task }: LogQuery): boolean {
+  if (within?.some((pattern) => matchesStack(pattern, label.stack)) === false) {
+    return false;
+  }
   const isOfService = services.includes(label.serviceName) || services.includes(label.serviceId);
   return stack === ''
     ? isOfService || (task !== '' && id.startsWith(task))

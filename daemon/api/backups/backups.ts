@@ -6,6 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { type Fields, fieldOf } from '../../../shared/json_fields.ts';
 import type { BeginRequest } from '../../../shared/protocol/backup.ts';
 import type { Backups } from '../../backup/backups.ts';
+import { requireOwnData } from '../access/own_data.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { CLIENT_HEADER, authorName } from '../client_name.ts';
 import { type Followed, followNode } from '../remote/follow_node.ts';
@@ -105,8 +106,11 @@ export function resticRoutes(
   );
   app.post('/skein/backups/dump', async (request, reply) => {
     const fields = body(request, 'Backup');
+    const context = callContext(reply);
+    const wish = readWish(fields);
+    await requireOwnData(wish.names[0] ?? '', node.control(), context);
     const { source, earlier, bytes } = await backups()
-      .dump(readWish(fields), readMoment(fields), callContext(reply).signal)
+      .dump(wish, readMoment(fields), context.signal)
       .catch(nameFailure);
     if (earlier !== undefined) {
       reply.header(EARLIER_DUMP_HEADER, earlier);

@@ -56,7 +56,9 @@ export function logSearchRoutes(app: FastifyInstance, backend: LogSearchBackend,
     const { selector } = subject;
     const isOver = range.until !== 0 && range.until <= logSearch.clock.now();
     const follow = range.follow && !isOver && selector.serviceIds.length + selector.taskIds.length > 0;
-    const query: LogQuery = { ...subject.names, ...range, pattern, follow };
+    // Only the nodes know the stack of a removed task.
+    const within = context.caller?.grant.spec.stacks;
+    const query: LogQuery = { ...subject.names, within, ...range, pattern, follow };
     const nodes = await node.control().listNodes({ filters: {}, limit: MAX_SEARCHED_NODES + 1 }, context);
     checkSearchable(nodes, [...running.values()], query);
     context.signal.throwIfAborted();
@@ -152,6 +154,7 @@ async function ask(
 function readQuery(json: Fields): LogQuery {
   return {
     stack: json.string('stack'),
+    within: json.has('within') ? json.strings('within') : undefined,
     services: json.strings('services'),
     task: json.string('task'),
     since: json.float('since'),

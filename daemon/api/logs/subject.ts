@@ -1,10 +1,12 @@
 // Finds out whose logs a client means. A name that the managers do not know may still be in the nodes' kept logs.
+import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { LogSelector } from '../../../shared/protocol/logs.ts';
-import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { LogQuery } from '../../../worker/kept_logs/node_search.ts';
+import { requireStack } from '../access/refusals.ts';
+import type { RequestContext } from '../request.ts';
 
 /** The id of a task as logs show it, or its whole name. Fewer characters might be the name of a service. */
 const TASK_ID = /(?:^|\.)([0-9a-z]{12,25})$/;
@@ -22,8 +24,9 @@ type Control = Pick<ControlService, 'getService' | 'getTask' | 'listServices'>;
 export async function stackSubject(
   control: Control,
   { stack, services }: Pick<LogQuery, 'stack' | 'services'>,
-  context: CallContext,
+  context: RequestContext,
 ): Promise<Subject> {
+  requireStack(context.caller, 'this log', stack);
   const filters = { label: [`${STACK_LABEL}=${stack}`] };
   const all = await control.listServices({ filters, status: false }, context);
   const present = all
@@ -43,9 +46,14 @@ export async function stackSubject(
 }
 
 /** A service by name or id, else a task. The logs of a service include those of earlier ones with its name. */
-export async function serviceSubject(control: Control, ref: string, context: CallContext): Promise<Subject> {
+export async function serviceSubject(
+  control: Control,
+  ref: string,
+  context: RequestContext,
+): Promise<Subject> {
   const service = await unlessMissing(control.getService({ ref, insertDefaults: false }, context));
   if (service !== undefined) {
+    requireStack(context.caller, `service ${service.spec.name}`, stackOf(service.spec));
     return {
       names: { stack: '', services: [service.spec.name], task: '' },
       selector: { serviceIds: [service.id], taskIds: [], nodeIds: [] },
@@ -53,6 +61,9 @@ export async function serviceSubject(control: Control, ref: string, context: Cal
     };
   }
   const task = await unlessMissing(control.getTask({ ref }, context));
+  if (task !== undefined) {
+    requireStack(context.caller, `task ${task.name}`, stackOf(task));
+  }
   return {
     names: { stack: '', services: [ref], task: task?.id ?? TASK_ID.exec(ref)?.[1] ?? '' },
     selector: { serviceIds: [], taskIds: task === undefined ? [] : [task.id], nodeIds: [] },

@@ -43,6 +43,7 @@ import { writeLocalStatus, writeNetworkStatus } from './json/network_status.ts';
 import { isForSwarm, swarmSpec, swarmWarning } from './json/network_scope.ts';
 import { readConfigUse, refuseUnservedNetwork, writeUserNetwork } from './json/user_network.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
+import { requireAdmin } from '../access/refusals.ts';
 import { allTasks } from '../swarm/task_list.ts';
 import { allServices } from '../swarm/paged_lists.ts';
 
@@ -144,6 +145,7 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend, { l
         Warning: [swarmWarning(network.spec), ...optionWarnings(spec)].filter(Boolean).join('. '),
       });
     }
+    requireAdmin(context.caller, 'a network of one node');
     if (spec.name.trim() === '') {
       throw badNetwork('the network needs a name');
     }
@@ -175,6 +177,7 @@ export function networkRoutes(app: FastifyInstance, backend: NetworkBackend, { l
     const context = callContext(reply);
     const defined = await findDefined(backend, ref, context);
     if (defined !== undefined) {
+      requireAdmin(context.caller, 'a network of one node');
       await userNetworks.remove(defined.id);
     } else if (backend.node.status().state === 'inactive') {
       throw networkNotFound(ref);

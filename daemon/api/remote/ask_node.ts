@@ -1,22 +1,30 @@
-// Posts one question to another node through a channel. The caller checks the JSON of the answer.
+// Asks another node one question through a channel. The caller checks the JSON of the answer.
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { SkeinError } from '../../../shared/errors.ts';
+import { Fields } from '../../../shared/json_fields.ts';
+import type { Labels } from '../../../shared/model/meta.ts';
 
 /** The doctor's facts, or a full list of sizes, take half of this. */
 const MAX_ANSWER_BYTES = 256 * 1024;
 
-/** Ends the channel. @returns undefined for a node of a release before 1.0.0, which refuses the path */
+/**
+ * Ends the channel.
+ * @param question undefined: the path is the question
+ * @returns undefined if the node does not find the path or refuses it, as a release before 1.0.0 does
+ */
 export async function askNode(
   channel: Duplex,
   path: string,
-  question: object,
+  question: object | undefined,
   signal: AbortSignal,
 ): Promise<unknown> {
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       const headers = { 'content-type': 'application/json' };
       channel.on('error', reject);
-      request({ method: 'POST', path, headers, signal, createConnection: () => channel }, resolve)
+      const method = question === undefined ? 'GET' : 'POST';
+      request({ method, path, headers, signal, createConnection: () => channel }, resolve)
         .on('error', reject)
         .end(JSON.stringify(question));
     });
@@ -39,4 +47,17 @@ export async function askNode(
   } finally {
     channel.destroy();
   }
+}
+
+/** @throws SkeinError `volume-not-found` */
+export async function inspectVolumeAt(
+  channel: Duplex,
+  name: string,
+  signal: AbortSignal,
+): Promise<{ readonly labels: Labels }> {
+  const answer = await askNode(channel, `/skein/node/volumes/${encodeURIComponent(name)}`, undefined, signal);
+  if (answer === undefined) {
+    throw new SkeinError('not-found', 'volume-not-found', `get ${name}: no such volume`);
+  }
+  return { labels: new Fields(answer, 'Volume').stringMap('Labels') };
 }

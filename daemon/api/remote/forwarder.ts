@@ -9,6 +9,8 @@ import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { admissionOf } from '../access/admission.ts';
+import { limitedCallerOf } from '../access/caller.ts';
 import { clientName, headersWithClient } from '../client_name.ts';
 import { callContext } from '../request.ts';
 import { readUpgradeBody, takeConnection, takeUpgraded } from '../streams/hijack.ts';
@@ -60,13 +62,19 @@ export class Forwarder {
     this.backend = dependencies.backend;
     this.log = dependencies.log;
     this.remote = new RemoteContainers(dependencies.backend);
-    app.addHook('onRequest', async (request, reply) => {
-      const nodeId = await this.nodeOf(request.url, () => callContext(reply));
+    const take = async (request: FastifyRequest, reply: FastifyReply) => {
+      const nodeId = await this.nodeOf(request.raw, request.url, () => callContext(reply));
       if (nodeId !== undefined) {
         this.note(nodeId, request.raw);
         await this.forward(nodeId, request, reply);
       }
-    });
+    };
+    app.addHook('onRequest', async (request, reply) =>
+      hasCheckedBody(request) ? undefined : take(request, reply),
+    );
+    app.addHook('preHandler', async (request, reply) =>
+      hasCheckedBody(request) ? take(request, reply) : undefined,
+    );
   }
 
   /** An upgraded connection. @returns false when this node serves it */
@@ -75,7 +83,7 @@ export class Forwarder {
     socket.once('close', () =>
       gone.abort(new SkeinError('unavailable', 'client-gone', 'the client is gone')),
     );
-    const nodeId = await this.nodeOf(url, () => ({ peer: { kind: 'local' }, signal: gone.signal }));
+    const nodeId = await this.nodeOf(request, url, () => ({ peer: { kind: 'local' }, signal: gone.signal }));
     if (nodeId === undefined) {
       return false;
     }
@@ -90,7 +98,19 @@ export class Forwarder {
     return true;
   }
 
-  private async nodeOf(url: string, context: () => Parameters<RemoteContainers['nodeOf']>[1]) {
+  private async nodeOf(
+    request: IncomingMessage,
+    url: string,
+    context: () => Parameters<RemoteContainers['nodeOf']>[1],
+  ) {
+    const admission = admissionOf(request);
+    if (admission === undefined && limitedCallerOf(request) !== undefined) {
+      // The other node takes every call as an admin's, and may have a route that this one lacks.
+      return undefined;
+    }
+    if (admission?.nodeId !== undefined) {
+      return admission.nodeId === this.backend.node.status().nodeId ? undefined : admission.nodeId;
+    }
     const [, container] = CONTAINER_CALL.exec(url) ?? [];
     if (container !== undefined) {
       return await this.remote.nodeOf(decoded(container), context());
@@ -129,14 +149,22 @@ export class Forwarder {
     const [, inspected = ''] = INSPECTS.exec(request.url) ?? [];
     const task = await taskFields(this.backend, inspected, reply);
     const answer = await this.ask(nodeId, request, direct);
-    if (task !== undefined && answer.statusCode === 200) {
-      await reply.send({ ...task, ...JSON.parse(String(await bodyOf(answer, INSPECT_MAX_BYTES))) });
+    const { statusCode = 502 } = answer;
+    const makesCommand = raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201;
+    const shows = admissionOf(raw)?.rule.shows;
+    const isForGate = typeof shows === 'function' || (shows !== undefined && makesCommand);
+    if ((task !== undefined || isForGate) && statusCode < 300) {
+      const text = String(await bodyOf(answer, INSPECT_MAX_BYTES));
+      if (makesCommand) {
+        this.noteCommand(text, nodeId);
+      }
+      await reply
+        .code(statusCode)
+        .send(task === undefined ? Object(JSON.parse(text)) : { ...task, ...JSON.parse(text) });
       return;
     }
     reply.hijack();
-    const { statusCode = 502 } = answer;
     const headers = without(answer.rawHeaders, HOP_HEADERS);
-    const makesCommand = raw.method === 'POST' && MAKES_COMMAND.test(request.url) && statusCode === 201;
     if (makesCommand || Number(answer.headers['content-length']) <= BODY_MAX_BYTES) {
       // A short answer goes out in one write, so the client wakes once.
       await bodyOf(answer).then(
@@ -188,7 +216,9 @@ export class Forwarder {
     const { raw, url } = request;
     const channel = direct ?? this.channels.take(nodeId);
     return new Promise((resolve, reject) => {
-      const headers = without(headersWithClient(raw), HOP_HEADERS);
+      const given = without(headersWithClient(raw), HOP_HEADERS);
+      const checked = hasCheckedBody(request) ? JSON.stringify(request.body) : undefined;
+      const headers = checked === undefined ? given : withLength(given, checked);
       // The types of Node 20 lack `setDefaultHeaders`, so a literal argument would be refused.
       const options = {
         method: raw.method,
@@ -211,6 +241,10 @@ export class Forwarder {
           direct.destroy();
         }
       });
+      if (checked !== undefined) {
+        there.end(checked);
+        return;
+      }
       // An ordinary channel joins small chunks by itself.
       (direct === undefined ? pipeline(raw, there) : pipeline(raw, inBatches(systemClock), there)).catch(
         reject,
@@ -269,14 +303,23 @@ function without(headers: readonly string[], names: RegExp): string[] {
   return headers.filter((_, at) => !names.test(headers[at - (at % 2)] ?? ''));
 }
 
+function withLength(headers: readonly string[], body: string): string[] {
+  const length = ['Content-Length', String(Buffer.byteLength(body))];
+  return [...without(headers, /^(?:transfer-encoding|content-length)$/i), ...length];
+}
+
+/** The gate checks the body of such a request, so it is forwarded after that, as it was read. */
+function hasCheckedBody({ raw }: FastifyRequest): boolean {
+  return admissionOf(raw)?.rule.checkBody !== undefined;
+}
+
 function wholeRequest(
   { method = 'GET' }: IncomingMessage,
   url: string,
   given: readonly string[],
   body: string,
 ): string {
-  const length = ['Content-Length', String(Buffer.byteLength(body))];
-  const headers = [...without(given, /^(?:transfer-encoding|content-length)$/i), ...length];
+  const headers = withLength(given, body);
   const lines = headers.flatMap((name, at) => (at % 2 === 0 ? [`${name}: ${headers[at + 1] ?? ''}`] : []));
   return `${method} ${url} HTTP/1.1\r\n${lines.join('\r\n')}\r\n\r\n${body}`;
 }

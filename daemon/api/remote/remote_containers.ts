@@ -36,7 +36,7 @@ export class RemoteContainers {
   private readonly backend: RemoteBackend;
   /** The node of each command, by the command's id. */
   private readonly commands = new BoundedMap<string, Id>(COMMANDS_MAX);
-  private readonly places = new BoundedMap<string, { readonly nodeId: Id; readonly until: number }>(
+  private readonly places = new BoundedMap<string, { readonly task: Task; readonly until: number }>(
     PLACES_MAX,
   );
 
@@ -46,6 +46,11 @@ export class RemoteContainers {
 
   /** The node that has the container; undefined when that is this node, or none. */
   async nodeOf(reference: string, context: CallContext): Promise<Id | undefined> {
+    return (await this.taskElsewhere(reference, context))?.nodeId;
+  }
+
+  /** The task of the container; undefined when that is on this node, or on none. */
+  async taskElsewhere(reference: string, context: CallContext): Promise<Task | undefined> {
     const { node } = this.backend;
     const status = node.status();
     if (!status.controlAvailable) {
@@ -68,10 +73,10 @@ export class RemoteContainers {
     );
   }
 
-  private async askLeader(reference: string, ownId: Id, context: CallContext): Promise<Id | undefined> {
+  private async askLeader(reference: string, ownId: Id, context: CallContext): Promise<Task | undefined> {
     const known = this.places.get(reference);
     if (known !== undefined && known.until > systemClock.monotonic()) {
-      return known.nodeId;
+      return known.task;
     }
     const candidates = await this.candidates(reference, context);
     const tasks = candidates.length > 0 ? candidates : await this.withContainerName(reference, context);
@@ -83,9 +88,9 @@ export class RemoteContainers {
     }
     // `web.1` may mean another task at any moment. A task never changes its node.
     if (reference.endsWith(task.id) || taskContainerId(task.id).startsWith(reference)) {
-      this.places.set(reference, { nodeId: task.nodeId, until: systemClock.monotonic() + PLACE_KEPT_MS });
+      this.places.set(reference, { task, until: systemClock.monotonic() + PLACE_KEPT_MS });
     }
-    return task.nodeId;
+    return task;
   }
 
   /**

@@ -1,10 +1,12 @@
 // /services and /tasks, without their logs.
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Random } from '../../../shared/random.ts';
+import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { requireStack } from '../access/refusals.ts';
 import type { ClusterBackend } from '../backend.ts';
 import type { Fields } from '../fields.ts';
 import { readServiceSpec, writeService } from './json/service.ts';
@@ -13,7 +15,7 @@ import { randomName } from '../containers/random_name.ts';
 import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import { registryAuthHeader } from '../images/registry_auth.ts';
 import type { RouteTools } from '../route_group.ts';
-import { body, callContext, parameter, Query } from '../request.ts';
+import { body, callContext, parameter, Query, type RequestContext } from '../request.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { isFromStackFile, withManagedReplicas } from './managed_replicas.ts';
 import { taskSlices } from './task_list.ts';
@@ -119,9 +121,11 @@ export async function pinnedCreation(
   return backend.clusterImages.pinner.pin(spec, context);
 }
 
-export async function pinnedUpdate(update: SentUpdate, backend: ServiceBackend, context: CallContext) {
-  const { signal } = context;
+export async function pinnedUpdate(update: SentUpdate, backend: ServiceBackend, context: RequestContext) {
+  const { signal, caller } = context;
   const { json, auth, stored, authFrom, resolvesImage, rollbackTo } = update;
+  // The manager would refuse it too late: the stored login goes to the image's registry first.
+  requireStack(caller, `service ${stored.spec.name}`, stackOf(stored.spec));
   const sent = rollbackTo ?? readServiceSpec(json);
   const spec = auth === undefined ? keepRegistryAuth(sent, stored, authFrom) : withRegistryAuth(sent, auth);
   if (rollbackTo === undefined) {
@@ -203,14 +207,15 @@ function forProgress(task: Task): Task {
 }
 
 /** The writer returns the JSON of the tasks, with commas between them. */
-export function taskWriter(backend: ClusterBackend, context: CallContext) {
+export function taskWriter(backend: ClusterBackend, context: RequestContext) {
+  const grant = context.caller?.grant.spec;
   let byId: ReadonlyMap<string, string> | undefined;
   return async (tasks: readonly Task[], before?: string): Promise<Buffer> => {
     if (byId === undefined && tasks.some((task) => task.networks.length > 0)) {
       const networks = await backend.node.control().listNetworks({ filters: {} }, context);
-      byId = networkTexts(networks);
+      byId = networkTexts(networks, grant);
     }
-    return tasksJson(tasks, byId ?? new Map(), before);
+    return tasksJson(tasks, byId ?? new Map(), before, grant);
   };
 }
 

@@ -4,6 +4,8 @@ import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { DatedEvent } from '../../../worker/events/api.ts';
 import type { EventBus, EventSpan } from '../../../worker/events/event_bus.ts';
+import { limitedCallerOf } from '../access/caller.ts';
+import { shownEvent } from '../access/shown/node.ts';
 import { isOlderApi } from '../version.ts';
 import { eventFilter } from './event_filter.ts';
 import { writeEvent } from './json/event.ts';
@@ -24,15 +26,18 @@ export function eventRoutes(app: FastifyInstance, { events }: EventBackend, { lo
   app.get('/events', (request, reply) => {
     const query = new Query(request);
     const passes = eventFilter(query.filters());
+    const isLimited = limitedCallerOf(request.raw) !== undefined;
+    // The filter sees only what the client sees.
+    const choose = (event: DatedEvent) => [isLimited ? shownEvent(event) : event].find(passes);
     const span = readSpan(query);
     const type = contentType(request);
     const leftMs = (span.untilMicros ?? Infinity) / 1000 - systemClock.now();
     if (leftMs <= 0) {
-      return sendStream(reply, type, lines(events.past(span), passes, type), log);
+      return sendStream(reply, type, lines(events.past(span), choose, type), log);
     }
     const context = callContext(reply);
     const { signal } = leftMs === Infinity ? context : limited(systemClock, context, Math.ceil(leftMs));
-    return sendStream(reply, type, lines(events.read(span, signal), passes, type), log);
+    return sendStream(reply, type, lines(events.read(span, signal), choose, type), log);
   });
 }
 
@@ -61,12 +66,13 @@ function readSpan(query: Query): EventSpan {
 
 async function* lines(
   events: Iterable<DatedEvent> | AsyncIterable<DatedEvent>,
-  passes: (event: DatedEvent) => boolean,
+  choose: (event: DatedEvent) => DatedEvent | undefined,
   type: string,
 ): AsyncGenerator<string> {
   for await (const event of events) {
-    if (passes(event)) {
-      yield `${type === SEQUENCE ? '\x1e' : ''}${JSON.stringify(writeEvent(event))}\n`;
+    const chosen = choose(event);
+    if (chosen !== undefined) {
+      yield `${type === SEQUENCE ? '\x1e' : ''}${JSON.stringify(writeEvent(chosen))}\n`;
     }
   }
 }

@@ -12,6 +12,7 @@ import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../../../shared/protocol/data.ts';
 import { dataSizes, MEASURE_MS, UNKNOWN_SIZE } from '../../../worker/volume/data_sizes.ts';
 import { shippedState } from '../../../worker/volume/shipped/receive.ts';
+import { ownCopies } from '../access/own_data.ts';
 import { askNode } from '../remote/ask_node.ts';
 import { body, callContext, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
@@ -27,9 +28,10 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
     const { copies, omitted } = await control
       .listData({ node: query.string('node') }, context)
       .catch(nameOldLeader("listing the cluster's volumes", control, context));
+    const measured = query.boolean('size') ? await ownCopies(copies, control, context) : [];
     const sizes = await withTimeLimit(
       { clock: systemClock, limitMs: SIZES_MS, signal: context.signal },
-      (signal) => sizesOf(query.boolean('size') ? copies : [], signal),
+      (signal) => sizesOf(measured, signal),
     );
     return { Copies: copies.map((copy) => writeCopy(copy, sizes.get(copy))), Omitted: omitted };
   });

@@ -1,4 +1,5 @@
 // Secrets and configs between the Engine API's JSON and the model. A secret's data is never sent back.
+import { refuseHidden } from '../../access/sent_back.ts';
 import { notImplemented } from '../../errors.ts';
 import {
   type Config,
@@ -24,6 +25,7 @@ export function readConfigSpec(json: Fields): ConfigSpec {
 }
 
 function readDataSpec(json: Fields): SecretSpec {
+  refuseHidden(json.stringMap('Labels'));
   const templating = json.object('Templating');
   return {
     name: json.string('Name'),

@@ -20,6 +20,7 @@ import type {
   VirtualIp,
 } from '../../../../shared/model/service.ts';
 import type { ListedService } from '../../../../shared/protocol/control.ts';
+import { refuseHidden } from '../../access/sent_back.ts';
 import { notImplemented } from '../../errors.ts';
 import { readContainerSpec, writeContainerSpec } from './container.ts';
 import {
@@ -51,6 +52,8 @@ export function readServiceSpec(json: Fields): ServiceSpec {
   const endpoint = json.object('EndpointSpec');
   const template = json.section('TaskTemplate');
   const task = readTaskSpec(template);
+  const { env, command, args } = task.container;
+  refuseHidden(json.stringMap('Labels'), [...env, ...command, ...args]);
   // Before API 1.25 the networks stood beside the template; clients still may send them there.
   const networks = task.networks.length > 0 ? task.networks : readNetworks(json);
   return {

@@ -1,5 +1,6 @@
 // The cluster, and the requests that make, join and change one, between the Engine API's JSON and the model.
 import { SkeinError } from '../../../../shared/errors.ts';
+import { refuseHidden } from '../../access/sent_back.ts';
 import { notImplemented } from '../../errors.ts';
 import {
   type Cluster,
@@ -111,6 +112,7 @@ export function readJoinRequest(json: Fields): JoinRequest {
 
 /** `POST /swarm/update`: the whole spec; what the JSON leaves out keeps its present value. */
 export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec {
+  refuseHidden(json.stringMap('Labels'));
   const orchestration = json.section('Orchestration');
   const raft = json.section('Raft');
   const ca = json.section('CAConfig');

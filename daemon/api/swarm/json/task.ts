@@ -1,6 +1,8 @@
 // Tasks in the Engine API's JSON. They are written piece by piece, so that a long list renders each spec and network once.
 import { taskContainerId } from '../../../../shared/ids.ts';
-import type { Id } from '../../../../shared/model/meta.ts';
+import { type GrantSpec, ownsStack } from '../../../../shared/model/access.ts';
+import { STACK_LABEL } from '../../../../shared/model/dependency.ts';
+import type { Id, Labels } from '../../../../shared/model/meta.ts';
 import { assignedResources } from '../../../../shared/model/placement/named_resources.ts';
 import type { Network } from '../../../../shared/model/networks/network.ts';
 import { PAUSED_FOR_BACKUP, RUNS_WITH_WARNING, type Task } from '../../../../shared/model/task.ts';
@@ -8,6 +10,8 @@ import { isPlain, oncePerSiblings } from '../../../../shared/model/task_parts.ts
 import { taskSpecOf } from '../../../../shared/model/task_spec.ts';
 import { waitsForData } from '../../../../shared/model/volumes/volume.ts';
 import { keptBytes } from '../../../../shared/wire/kept_bytes.ts';
+import { ATTACHED_NETWORK, TASK_OF_SERVICE } from '../../access/shown/cluster.ts';
+import type { Shape } from '../../access/shown/shape.ts';
 import { listOrNothing, textOrNothing, timestamp } from '../../fields.ts';
 import { writeAttachedNetwork } from '../../networks/json/network.ts';
 import { writeGenericResource, writePort, writeTaskSpec } from './service.ts';
@@ -26,32 +30,56 @@ function escaped(text: string): string {
   return NEEDS_NO_ESCAPE.test(text) ? text : JSON.stringify(text).slice(1, -1);
 }
 
-function sharedMembers(task: Task): { readonly spec: Uint8Array; readonly resources: string } {
+function sharedMembers(task: Task, shape?: Shape): { readonly spec: Uint8Array; readonly resources: string } {
   const resources = listOrNothing(assignedResources(task).map(writeGenericResource));
   const spec = { Labels: task.labels, Spec: writeTaskSpec(taskSpecOf(task)), ServiceID: task.serviceId };
   return {
-    spec: keptBytes(Buffer.from(JSON.stringify(spec).slice(1, -1))),
+    spec: keptBytes(Buffer.from(JSON.stringify(shape === undefined ? spec : shape(spec)).slice(1, -1))),
     // Docker's command reads the first name, and the API's description has the second.
     resources: member('GenericResources', resources) + member('AssignedGenericResources', resources),
   };
 }
 
-const membersOfSiblings = oncePerSiblings(sharedMembers);
+const membersOfSiblings = oncePerSiblings((task) => sharedMembers(task));
+const shownMembersOfSiblings = oncePerSiblings((task) => sharedMembers(task, TASK_OF_SERVICE));
 
-export function networkTexts(networks: readonly Network[]): ReadonlyMap<Id, string> {
-  return new Map(networks.map((network) => [network.id, JSON.stringify(writeAttachedNetwork(network))]));
+function membersOf(task: Task, grant: GrantSpec | undefined): ReturnType<typeof sharedMembers> {
+  if (isWhole(task, grant)) {
+    return isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+  }
+  return isPlain(task) ? shownMembersOfSiblings(task) : sharedMembers(task, TASK_OF_SERVICE);
+}
+
+function isWhole({ labels }: { readonly labels: Labels }, grant: GrantSpec | undefined): boolean {
+  return grant === undefined || ownsStack(grant, labels[STACK_LABEL] ?? '');
+}
+
+/** @param grant of the client. Absent: it has all rights */
+export function networkTexts(networks: readonly Network[], grant?: GrantSpec): ReadonlyMap<Id, string> {
+  return new Map(
+    networks.map((network) => {
+      const json = writeAttachedNetwork(network);
+      return [network.id, JSON.stringify(isWhole(network.spec, grant) ? json : ATTACHED_NETWORK(json))];
+    }),
+  );
 }
 
 /**
  * The tasks with commas between them.
  * @param networks from `networkTexts`
  * @param before text to put in front of the first task
+ * @param grant of the client. Absent: it has all rights
  */
-export function tasksJson(tasks: readonly Task[], networks: ReadonlyMap<Id, string>, before = ''): Buffer {
+export function tasksJson(
+  tasks: readonly Task[],
+  networks: ReadonlyMap<Id, string>,
+  before = '',
+  grant?: GrantSpec,
+): Buffer {
   const pieces: (string | Uint8Array)[] = [];
   let text = before;
   for (const task of tasks) {
-    const { spec, resources } = isPlain(task) ? membersOfSiblings(task) : sharedMembers(task);
+    const { spec, resources } = membersOf(task, grant);
     pieces.push(text + (pieces.length === 0 ? '' : ',') + textBeforeSpec(task), spec);
     text = textAfterSpec(task, resources, networks);
   }

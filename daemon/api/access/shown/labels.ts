@@ -1,0 +1,66 @@
+// The labels that every role sees. All others may hold secrets, as the password of a proxy or a command does. Pure.
+import { entries } from './shape.ts';
+
+/** Whole keys, because a later label with the same beginning may hold a secret. */
+const PUBLIC_LABELS: ReadonlySet<string> = new Set([
+  'com.docker.compose.container-number',
+  'com.docker.compose.oneoff',
+  'com.docker.compose.project',
+  'com.docker.compose.service',
+  'com.docker.stack.image',
+  'com.docker.stack.namespace',
+  'com.docker.swarm.node.id',
+  'com.docker.swarm.service.id',
+  'com.docker.swarm.service.name',
+  'com.docker.swarm.task',
+  'com.docker.swarm.task.id',
+  'com.docker.swarm.task.name',
+  'com.docker.volume.anonymous',
+  'skein.backup',
+  'skein.certificate',
+  'skein.compose',
+  'skein.container-name',
+  'skein.data-group',
+  'skein.depends-on',
+  'skein.domain',
+  'skein.entry-constraints',
+  'skein.files.path',
+  'skein.image-volume',
+  'skein.log-keep',
+  'skein.log-keep-size',
+  'skein.network-of',
+  'skein.one-off',
+  'skein.one-off.detached',
+  'skein.rebalance',
+  'skein.replicas-max',
+  'skein.replicas-min',
+  'skein.scale-cooldown',
+  'skein.scale-on',
+  'skein.schedule',
+  'skein.schedule.catch-up',
+  'skein.schedule.overlap',
+  'skein.schedule.time-zone',
+  'skein.service-key',
+  'skein.shared-writes',
+  'skein.stack.author',
+  'skein.stack.cause',
+  'skein.stack.changes',
+  'skein.stack.commit',
+  'skein.stack.external',
+  'skein.stack.image-id',
+  'skein.stack.modified',
+  'skein.stack.release',
+  'skein.stack.skipped-jobs',
+  'skein.stack.state',
+  'skein.stopped',
+  'skein.update.canary',
+  'skein.update.deadline',
+  'skein.virtual-ips',
+  'skein.wait-for-data',
+]);
+
+export function isPublicLabel(key: string): boolean {
+  return PUBLIC_LABELS.has(key);
+}
+
+export const LABELS = entries(isPublicLabel);
