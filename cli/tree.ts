@@ -262,6 +262,8 @@ const ACCESS: Group = {
   summary: 'Manage who may do what',
   entries: {
     add: leaf('Give a person or a CI job a role, by ssh key', () => import('./access/add.ts')),
+    allow: leaf('Let the role deploy use something outside a stack', () => import('./access/allow.ts')),
+    disallow: leaf('Take back what a stack was allowed', () => import('./access/disallow.ts')),
     ls: leaf(
       'List grants, and what stacks are allowed beyond their role',
       () => import('./access/ls.ts'),

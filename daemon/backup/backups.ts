@@ -1,5 +1,6 @@
 // This daemon's share of backups and restores. While this node leads, it begins them, also when one is due, and does the work
 // for the manager's attempts.
+import type { Peer } from '../../shared/protocol/peer.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BackupStatus, BegunJson, ListedBackup } from '../../shared/api/backups.ts';
@@ -123,9 +124,10 @@ export class Backups implements Startable {
   async begin(
     request: BeginRequest,
     { signal, tell }: Followed,
+    peer: Peer = { kind: 'local' },
   ): Promise<BegunJson | ListedBackup | undefined> {
     const manager = this.dependencies.node.backup();
-    const { id, work } = await manager.begin(request, contextOf(signal));
+    const { id, work } = await manager.begin(request, { peer, signal });
     if (id !== '') {
       return { Operation: id };
     }

@@ -21,9 +21,10 @@ const VIEW = {
 };
 
 const DEPLOY = {
+  Access: 'Judge',
   Backup: 'Begin DescribeData',
   Control: `CreateService UpdateService RemoveService TryCreateService TryUpdateService PromoteService RebalanceService
-    CancelRebalance SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData CreateNetwork
+    CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData CreateNetwork
     RemoveNetwork CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig`,
 };
 

@@ -1,17 +1,25 @@
 // The calls on grants and allowances, as the leader answers them.
 import { SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
-import { type Access, type Allowance, type GrantSpec, grantsAmong } from '../../shared/model/access.ts';
+import {
+  type Access,
+  type Allowance,
+  allowancesAmong,
+  type GrantSpec,
+  grantsAmong,
+} from '../../shared/model/access.ts';
 import { same } from '../../shared/model/same.ts';
-import type { AccessService, AccessState } from '../../shared/protocol/access.ts';
+import type { AccessService, AccessState, Intent } from '../../shared/protocol/access.ts';
 import type { Reference } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
 import { notSupported } from '../control/errors.ts';
 import type { RaftNode } from '../raft/api.ts';
 import type { ReadView, Store } from '../store/api.ts';
+import { checkAllowance } from './allowance_checks.ts';
 import { checkGrant } from './grant_checks.ts';
 import { accessState, accessUpgradeProblem } from './state.ts';
+import { wardenOf } from './warden.ts';
 
 /** The store stamps a record when it is committed. */
 const UNSTAMPED = { version: 0, createdAt: 0, updatedAt: 0 };
@@ -62,6 +70,7 @@ export class AccessCalls implements AccessService {
     await store.update((tx) => {
       checkManagers(tx);
       if (recordOf(tx, allowance) === undefined) {
+        checkAllowance(allowance, allowancesAmong(tx.all('access')));
         tx.create('access', { id: newId(random), meta: UNSTAMPED, kind: 'allowance', allowance });
       }
     });
@@ -79,6 +88,13 @@ export class AccessCalls implements AccessService {
       }
       tx.remove('access', record.id);
     });
+  }
+
+  async judge(intent: Intent, { peer, signal }: CallContext): Promise<void> {
+    const { raft, store } = this.dependencies;
+    await raft.readBarrier(signal);
+    const warden = wardenOf(store.view, peer, store.now());
+    warden?.refuse(warden.intent(intent));
   }
 }
 

@@ -23,8 +23,9 @@ import type {
 import type { RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { Random } from '../../shared/random.ts';
+import { wardenOf } from '../access/warden.ts';
 import type { RaftNode } from '../raft/api.ts';
-import type { Store } from '../store/api.ts';
+import type { ReadView, Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { type BackupSecret, sealBackup } from './format.ts';
 import { backupStatus } from './status/backups.ts';
@@ -123,15 +124,26 @@ export class BackupMaker implements BackupService {
     return restOfRestore(store.view, restore);
   }
 
-  async begin(request: BeginRequest, { signal }: CallContext): Promise<Begun> {
+  async begin(request: BeginRequest, { peer, signal }: CallContext): Promise<Begun> {
     const { store, raft, random } = this.dependencies;
     const { wish } = request;
     await raft.readBarrier(signal);
+    const judge = (view: ReadView, wished: typeof wish) => {
+      const warden = wardenOf(view, peer, store.now());
+      if (wished.kind === 'forget') {
+        warden?.requireAdmin('forgetting backups');
+      } else if (wished.kind === 'restore') {
+        warden?.requireRestore(wished);
+      }
+    };
+    judge(store.view, wish);
     if (wish.kind === 'restore') {
       await inheritLabels(store);
     }
     return store.update((tx) => {
       const data = wish.kind === 'restore' ? planRestore(tx, wish).flatMap((group) => group.data) : [];
+      // Lost data that shares the home comes back too.
+      judge(tx, wish.kind === 'restore' ? { ...wish, names: data.map(({ name }) => name) } : wish);
       return beginWork(
         tx,
         newId(random),

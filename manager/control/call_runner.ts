@@ -11,6 +11,8 @@ import type { Forecast, TaskExplanation } from '../../shared/protocol/advice.ts'
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { CallEnd, whenEnded } from '../../shared/rpc/call_end.ts';
+import { guardedTransaction } from '../access/guarded_transaction.ts';
+import { type Warden, wardenOf } from '../access/warden.ts';
 import type { OperationProgress } from '../operations/progress.ts';
 import type { ReadView, Store, TableName, Tables, WriteTransaction } from '../store/api.ts';
 import { type ErrorKind, SkeinError } from '../../shared/errors.ts';
@@ -90,8 +92,17 @@ export class CallRunner {
     return query(this.store.view);
   }
 
+  /** For what a call does besides writing, such as a dry run. Undefined for a caller with all rights. */
+  wardenOf({ peer }: CallContext, view: ReadView): Warden | undefined {
+    return wardenOf(view, peer, this.store.now());
+  }
+
   /** Runs a transaction; rejects with `deadline` when it is not committed in time, or when the caller left. */
-  write<R>(context: CallContext, change: (tx: WriteTransaction) => R): Promise<R> {
+  write<R>(context: CallContext, asked: (tx: WriteTransaction) => R): Promise<R> {
+    const change = (tx: WriteTransaction): R => {
+      const warden = this.wardenOf(context, tx);
+      return asked(warden === undefined ? tx : guardedTransaction(tx, warden));
+    };
     return this.within(context, async (end) => {
       try {
         return await this.store.update(change);

@@ -10,7 +10,7 @@ import type { Random } from '../../shared/random.ts';
 import { CONFIGS, SECRETS, updateData } from '../control/calls/data_objects.ts';
 import { createNetwork, removeNetwork } from '../control/calls/networks.ts';
 import { createService, updateService } from '../control/calls/services.ts';
-import { unlessRefused } from '../control/errors.ts';
+import { precondition, unlessRefused } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import { newestOf } from '../store/data_versions.ts';
@@ -131,6 +131,10 @@ export function apply(on: Writer, change: Change): void {
       const { kind, id, sourceId, labels } = change.data;
       const { meta, spec } = newestOf(tx, kind, resolve(tx, kind, id));
       const next = { ...resolve(tx, kind, sourceId).spec, name: spec.name, labels };
+      // Without data, the labels would go onto other data than the plan was judged with.
+      if (next.data.length === 0) {
+        throw precondition(`the new data of ${kind} ${spec.name} is gone: deploy again`);
+      }
       const noun = kind === 'secret' ? SECRETS : CONFIGS;
       updateData(tx, noun, { ref: id, version: meta.version, spec: next }, newId(random));
     }

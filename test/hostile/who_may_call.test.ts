@@ -22,7 +22,14 @@ const MANAGERS: readonly Member[] = ['manager'];
 const NOBODY: readonly Member[] = [];
 
 const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>>> = {
-  Access: { List: MANAGERS, AddGrant: MANAGERS, RemoveGrant: MANAGERS, Allow: MANAGERS, Disallow: MANAGERS },
+  Access: {
+    List: MANAGERS,
+    AddGrant: MANAGERS,
+    RemoveGrant: MANAGERS,
+    Allow: MANAGERS,
+    Disallow: MANAGERS,
+    Judge: MANAGERS,
+  },
   AccessFeed: { Watch: NOBODY },
   Alerts: {
     GetStatus: MANAGERS,

@@ -36,7 +36,10 @@ function hasher({ stack, clusterId }: Owner) {
 }
 
 function stamped({ stack }: Owner, base: string, hash: ReturnType<typeof hasher>) {
-  const digest = hash.digest('hex').slice(0, LENGTHS.digest);
+  return stamp(stack, base, hash.digest('hex').slice(0, LENGTHS.digest));
+}
+
+export function stamp(stack: string, base: string, digest: string) {
   return {
     name: `${base.slice(0, LENGTHS.base)}.${digest}`,
     labels: { [STACK_LABEL]: stack, [DIGEST_LABEL]: digest },

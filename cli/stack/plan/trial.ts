@@ -28,8 +28,8 @@ import { withUpdateSettings } from './updates.ts';
 import { callEach } from '../read_cluster.ts';
 import { hasNewImage, idsIn, requestOf } from './request.ts';
 
-/** The name under which a service is tried beside itself. */
-const TWIN = 'skein-twin-in-a-trial';
+/** Ends the name under which a service is tried beside itself. */
+const TWIN = 'skein-twin';
 
 type ObstacleKind = 'passing' | 'data' | 'no-room' | 'no-node';
 
@@ -45,6 +45,7 @@ interface Forecast {
 /** @returns the plan with the leader's remarks */
 export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): Promise<Plan> {
   const ids = idsIn(cluster);
+  const twin = `${plan.stack}_${TWIN}`;
   const networks = new Set(
     cluster.networks.filter((one) => !plan.displacedNetworks.includes(one)).map(({ Name }) => Name),
   );
@@ -62,7 +63,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
     return {
       ...spec,
-      Name: changesMode(step) ? TWIN : spec.Name,
+      Name: changesMode(step) ? twin : spec.Name,
       Labels: dependenciesOf(spec, updated).some(({ name }) => updated.has(name))
         ? without(labels, DEPENDS_ON_LABEL)
         : labels,
@@ -96,7 +97,7 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
   await callEach(changed, async (step) => {
     const { Name } = step.spec;
     const named = (text: string) =>
-      `${Name}: ${text.replace('Error response from daemon: ', '').replaceAll(TWIN, Name)}`;
+      `${Name}: ${text.replace('Error response from daemon: ', '').replaceAll(twin, Name)}`;
     try {
       await tryInheritedHomes(api, step, plan);
       const { Warnings, Waiting, Obstacle, ObstacleKind, Rival } = await tryOrders(step);

@@ -14,6 +14,7 @@ import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
 import { withFileChanges } from '../plan/file_changes.ts';
 import { changesNothing, makePlan, type Plan, type PlanOptions } from '../plan/plan.ts';
+import { checkRights } from '../plan/rights.ts';
 import { dataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
 import { tryPlan } from '../plan/trial.ts';
 import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
@@ -147,6 +148,7 @@ export async function checkedPlan(
   const options = { ...goal, lastSpecs: last && specsOf(last).services };
   const check = async (wanted: WantedStack) => {
     const plan = makePlan(wanted, cluster, options);
+    await checkRights(api, plan, cluster);
     return plan.problems.length > 0
       ? plan
       : tryPlan(api, await withFileChanges({ api, plan, cluster }, mayRemoveFiles), cluster);

@@ -7,8 +7,9 @@ import { jsonLines } from '../../client/json_lines.ts';
 import type { DataObject } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
+import { stamp } from '../files/payloads.ts';
 import { largeArchivesOf, madeImageId } from '../images.ts';
-import { type ClusterState, DIGEST_LABEL, type LargeArchive, type Payload, STACK_LABEL } from '../model.ts';
+import { type ClusterState, DIGEST_LABEL, type LargeArchive, type Payload } from '../model.ts';
 import type { Plan } from '../plan/plan.ts';
 import { type Ids, idsIn } from '../plan/request.ts';
 import { callEach } from '../read_cluster.ts';
@@ -54,11 +55,9 @@ export async function upload(
   return { ids, data };
 }
 
-/** Holds the data until the services are ready. Its name ends with its digest, so a later deploy removes a forgotten one. */
+/** Holds the data until the services are ready. Its name ends with a random digest, so a later deploy removes a forgotten one. */
 function standIn(payload: Payload, stack: string): Payload {
-  const digest = payload.labels[DIGEST_LABEL] ?? '';
-  const name = `next-${randomBytes(NAME_BYTES).toString('hex')}.${digest}`;
-  return { ...payload, name, labels: { [STACK_LABEL]: stack, [DIGEST_LABEL]: digest } };
+  return { ...payload, ...stamp(stack, `${stack}_next`, randomBytes(NAME_BYTES).toString('hex')) };
 }
 
 /** Another deploy of the same files may be faster. */

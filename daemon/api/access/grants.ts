@@ -1,5 +1,6 @@
 // /skein/access: the grants, the allowances, and what the client itself may do.
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { amountsToRoot } from '../../../shared/access/allowances.ts';
 import {
   type AccessList,
   type AddedGrantJson,
@@ -100,8 +101,13 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
   });
 
   app.post('/skein/access/allowances', async (request, reply) => {
-    await ask(reply, (access, context) => access.allow(readAllowance(request), context));
-    return reply.code(204).send();
+    const allowance = readAllowance(request);
+    await ask(reply, (access, context) => access.allow(allowance, context));
+    const { stack, kind, value } = allowance;
+    const warning = `with ${value === '' ? kind : `${kind}=${value}`}, whoever deploys ${stack} can become root on the hosts, and so an admin`;
+    return reply
+      .code(201)
+      .send({ Warnings: amountsToRoot(allowance) ? [warning] : [] } satisfies WarningsJson);
   });
 
   app.delete('/skein/access/allowances', async (request, reply) => {

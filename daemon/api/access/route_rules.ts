@@ -98,6 +98,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /skein/services/:id/promote': deploy('manager'),
   'POST /skein/services/:id/rebalance': deploy('manager'),
   'DELETE /skein/services/:id/rebalance': deploy('manager'),
+  'POST /skein/dry-run/rights': deploy('manager'),
   'POST /skein/dry-run/services/create': deploy('manager'),
   'POST /skein/dry-run/services/:id/update': deploy('manager'),
   'GET /tasks': view(find.stackFilters, 'route'),
@@ -122,7 +123,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
 
   'GET /skein/domains': view('cluster'),
   'GET /skein/domains/ca': view('cluster'),
-  'POST /skein/domains/renew': ADMIN,
+  'POST /skein/domains/renew': deploy('manager'),
 
   'GET /networks': view(find.stackFilters, inPart(cluster.NETWORK, byLabel)),
   'GET /networks/:id': view('cluster', inPart(cluster.NETWORK, byLabel)),
@@ -149,7 +150,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
 
   'GET /volumes': view(find.stackFilters, ownVolumes),
   'GET /volumes/:name': view(own(find.volumeHere), inPart(node.VOLUME)),
-  'POST /volumes/create': ADMIN,
+  'POST /volumes/create': deploy('route'),
   'DELETE /volumes/:name': deploy(own(find.volumeHere)),
   'PUT /volumes/:name': ADMIN,
   'POST /volumes/prune': ADMIN,

@@ -1,12 +1,15 @@
 // /skein/backups: backups by restic. A manager forwards these calls to the leader's daemon, which asks the nodes at
 // /skein/backups/node. Passwords come in bodies, and no answer has them.
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { AS_HEADER } from '../../../shared/api/access.ts';
 import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER } from '../../../shared/api/backups.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { type Fields, fieldOf } from '../../../shared/json_fields.ts';
 import type { BeginRequest } from '../../../shared/protocol/backup.ts';
 import type { Backups } from '../../backup/backups.ts';
 import { requireOwnData } from '../access/own_data.ts';
+import { limitedCallerOf, peerOf } from '../access/caller.ts';
+import { judgeIntent } from '../access/intents.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { CLIENT_HEADER, authorName } from '../client_name.ts';
 import { type Followed, followNode } from '../remote/follow_node.ts';
@@ -42,8 +45,10 @@ export function resticRoutes(
       );
     }
     const path = `${request.routeOptions.url}?forwarded=1`;
+    const grant = limitedCallerOf(request.raw)?.grant.spec.name;
     return followNode(node.openChannel(leaderNodeId), path, sent, followed, {
       [CLIENT_HEADER]: authorName(request.raw),
+      ...(grant !== undefined && { [AS_HEADER]: grant }),
     });
   };
 
@@ -54,7 +59,7 @@ export function resticRoutes(
   const operation = (wishOf: (fields: Fields) => BeginRequest['wish']) =>
     here(async (fields, followed, request) => {
       const author = authorName(request.raw);
-      const begin = () => backups().begin({ wish: wishOf(fields), author }, followed);
+      const begin = () => backups().begin({ wish: wishOf(fields), author }, followed, peerOf(request.raw));
       const result = await askLeader(begin, { ...Object(request.body), Detach: true }, followed, request);
       const id = fieldOf(result, 'Operation');
       return typeof id === 'string' && !fields.boolean('Detach') ? backups().follow(id, followed) : result;
@@ -109,6 +114,7 @@ export function resticRoutes(
     const context = callContext(reply);
     const wish = readWish(fields);
     await requireOwnData(wish.names[0] ?? '', node.control(), context);
+    await judgeIntent(node, reply, () => ({ volumes: readWish(fields).names }));
     const { source, earlier, bytes } = await backups()
       .dump(wish, readMoment(fields), context.signal)
       .catch(nameFailure);

@@ -7,10 +7,14 @@ import type { Release } from '../../../shared/model/stack.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { StackView } from '../../../shared/protocol/stacks.ts';
+import { judgeIntent } from '../access/intents.ts';
 import { authorName } from '../client_name.ts';
 import { timestamp } from '../fields.ts';
+import { readSwarmNetwork } from '../networks/networks.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
+import { readConfigSpec, readSecretSpec } from '../swarm/json/secret.ts';
+import { readServiceSpec } from '../swarm/json/service.ts';
 import { type RolloutBackend, readRollout } from './rollout_request.ts';
 
 export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void {
@@ -55,6 +59,20 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
       return control.submitRollout({ ...rollout, ...named }, context);
     });
     return reply.code(201).send({ OperationID: operationId, Release: release } satisfies SubmittedJson);
+  });
+
+  app.post('/skein/dry-run/rights', async (request, reply) => {
+    await judgeIntent(backend.node, reply, () => {
+      const json = body(request, 'Intent');
+      return {
+        services: json.objects('Services').map(readServiceSpec),
+        removedServices: json.strings('RemovedServices'),
+        networks: json.objects('Networks').map((one) => readSwarmNetwork(one, backend)),
+        secrets: json.objects('Secrets').map(readSecretSpec),
+        configs: json.objects('Configs').map(readConfigSpec),
+      };
+    });
+    return reply.code(204).send();
   });
 
   app.get('/skein/stacks/:name/rollouts/:id', async (request, reply): Promise<RolloutJson> => {

@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
+import { judgeNewVolume } from '../access/intents.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { homesElsewhere } from './empty_twins.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
@@ -34,6 +35,7 @@ export function volumeRoutes(
     const asked = readVolume(body(request, 'VolumeCreateOptions'), () =>
       Buffer.from(random.bytes(NAME_BYTES)).toString('hex'),
     );
+    await judgeNewVolume(node, reply, asked, () => volumes.find(asked.name));
     const made = writeVolume(await volumes.create(asked));
     // Docker's answer has no warnings, so only a client that asks gets them.
     const names = new Query(request).boolean('warnings') ? [asked.name] : [];

@@ -124,7 +124,10 @@ export class DataCalls<T extends DataTable> {
     const { table } = this.noun;
     checkLabels(request.spec);
     const updated = await this.calls.writeObject(context, table, (tx) => {
-      this.guard?.(tx, resolve(tx, table, request.ref));
+      const object = resolve(tx, table, request.ref);
+      // The guard makes a rollout give way, and an equal spec tells something about a secret's data.
+      this.calls.wardenOf(context, tx)?.data(table, object.id, undefined);
+      this.guard?.(tx, object);
       return updateData(tx, this.noun, request, newId(this.calls.random));
     });
     return this.noun.visible(shownData(this.calls.store.view, table, updated));

@@ -73,11 +73,11 @@ export class HomeCalls {
 
   release(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease> {
     if (request.dryRun) {
-      return this.calls.read(context, (view) => ({
-        notes: choose(view, request).map((one) =>
-          questionText({ view, places: this.places, now: this.calls.store.now() }, one),
-        ),
-      }));
+      return this.calls.read(context, (view) => {
+        this.calls.wardenOf(context, view)?.requireVolumes(request.names);
+        const sources = { view, places: this.places, now: this.calls.store.now() };
+        return { notes: choose(view, request).map((one) => questionText(sources, one)) };
+      });
     }
     return this.calls.write(context, (tx) => {
       const chosen = choose(tx, request);

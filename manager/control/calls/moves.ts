@@ -1,4 +1,5 @@
 // The calls that ask for moves: the drain of a node, and the rebalance of a service. The orchestrator carries them out.
+import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { inSlices } from '../../../shared/async/slices.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { immobility, movesProblem, REBALANCE_LABEL, runningRebalance } from '../../../shared/model/move.ts';
@@ -55,6 +56,7 @@ export class MoveCalls {
   ): Promise<Rebalance> {
     const planned = await this.calls.read(context, (view) => {
       const service = resolve(view, 'service', ref);
+      this.calls.wardenOf(context, view)?.requireStack(`service ${service.spec.name}`, stackOf(service.spec));
       if (!dryRun) {
         checkRelease(view, 'a rebalance');
       }

@@ -144,7 +144,12 @@ export class ServiceCalls {
     decide: (view: ReadView, now: number) => ServiceResult,
   ): Promise<DryRun> {
     const { clock, store } = this.calls;
-    const decided = await this.calls.read(context, (view) => decide(view, clock.now()));
+    const decided = await this.calls.read(context, (view) => {
+      const result = decide(view, clock.now());
+      const warden = this.calls.wardenOf(context, view);
+      warden?.refuse(warden.service(view.get('service', result.service.id)?.spec, result.service.spec));
+      return result;
+    });
     const { service } = decided;
     const { warnings: shared, refusal } = judgeServers({ view: store.view, places: this.places }, service);
     if (refusal?.rival === '') {

@@ -60,6 +60,8 @@ export class StackCalls {
     return this.calls.read(context, (view) => {
       const stack = this.viewOf(view, name, releasesOf(view, name));
       if (isAwaited && stack.isBusy && stack.operationId !== '') {
+        // A rollout gives way to a waiter.
+        this.calls.wardenOf(context, view)?.requireStack('this', name);
         this.progress.noteWaiter(stack.operationId, this.calls.clock.monotonic());
       }
       return stack;

@@ -1,6 +1,7 @@
 // What the labels of a service and of its containers reach outside the stack. Pure.
 import { NETWORK_OF_LABEL, POST_START_LABEL, PRE_STOP_LABEL } from '../../api/compose_keys.ts';
 import { DOMAIN_LABEL } from '../../api/domain_label.ts';
+import { HEADER_PREFIX, ruleLabel } from '../../api/domain_rule_names.ts';
 import { DETACHED_LABEL, ONE_OFF_LABEL } from '../../api/one_off.ts';
 import {
   COMPOSE_LABEL,
@@ -21,6 +22,7 @@ import { providerOf } from '../../container/network_provider.ts';
 import { DEPENDS_ON_LABEL, STACK_LABEL } from '../../model/dependency.ts';
 import { REBALANCE_LABEL } from '../../model/move.ts';
 import { CANARY_LABEL, DEADLINE_LABEL } from '../../model/rollout.ts';
+import type { DataKind } from '../../model/secret.ts';
 import { cleanTarget } from '../../mount_target.ts';
 import { DATA_LABELS } from './mounts.ts';
 import { attachmentReach } from './networks.ts';
@@ -39,7 +41,11 @@ const OF_BOTH = {
   ...DATA_LABELS,
   [STACK_LABEL]: namesOwnStack,
   // The manager compares the hosts with those of other stacks.
-  ...allHarmless(DOMAIN_LABEL),
+  ...allHarmless(DOMAIN_LABEL, ruleLabel('redirect-from')),
+  [ruleLabel('login')]: namedData('secret'),
+  [ruleLabel('page')]: namedData('config'),
+  ...allHarmless(ruleLabel('allow'), ruleLabel('strip-prefix'), ruleLabel('sticky'), ruleLabel('log')),
+  ...allHarmless(ruleLabel('plain-http'), ruleLabel('protocol'), HEADER_PREFIX),
   ...allHarmless('skein.log-keep', 'skein.log-keep-size'),
 };
 
@@ -64,7 +70,10 @@ export const serviceLabelsReach = byLabels({
   [DEPENDS_ON_LABEL]: awaitedReach,
   [DATA_GROUP_LABEL]: awaitedReach,
   // A one-off command gets the registry login of this service.
-  [ONE_OFF_LABEL]: (name, scope) => objectReach('service', name, scope.surroundings.service(name), scope),
+  [ONE_OFF_LABEL]: (name, scope) =>
+    objectReach('service', name, scope.surroundings.service(name), scope).map(() => ({
+      text: `is a copy of the service ${name}`,
+    })),
 });
 
 export const containerLabelsReach = byLabels({
@@ -79,6 +88,14 @@ export const containerLabelsReach = byLabels({
   [PRE_STOP_LABEL]: hooksReach,
   [NETWORK_OF_LABEL]: providerReach,
 });
+
+function namedData(kind: DataKind): Rule<string> {
+  return (text, scope) => {
+    const name = text.trim();
+    // The manager refuses what is no name, and never quotes it, because people write a password there.
+    return !/^[\w.-]+$/.test(name) ? [] : objectReach(kind, name, scope.surroundings.data(kind, name), scope);
+  };
+}
 
 function switches(off: string, reach: Reach): Rule<string> {
   return (value) => (value === '' || value === off ? [] : [reach]);

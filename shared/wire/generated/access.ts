@@ -89,6 +89,7 @@ import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } f
 import type { HomeBeforeRestore as _skein_v1_HomeBeforeRestore, HomeBeforeRestore__Output as _skein_v1_HomeBeforeRestore__Output } from './skein/v1/HomeBeforeRestore.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
 import type { ImageVolume as _skein_v1_ImageVolume, ImageVolume__Output as _skein_v1_ImageVolume__Output } from './skein/v1/ImageVolume.ts';
+import type { Intent as _skein_v1_Intent, Intent__Output as _skein_v1_Intent__Output } from './skein/v1/Intent.ts';
 import type { IpamConfig as _skein_v1_IpamConfig, IpamConfig__Output as _skein_v1_IpamConfig__Output } from './skein/v1/IpamConfig.ts';
 import type { IpamOptions as _skein_v1_IpamOptions, IpamOptions__Output as _skein_v1_IpamOptions__Output } from './skein/v1/IpamOptions.ts';
 import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificate__Output as _skein_v1_IssuedCertificate__Output } from './skein/v1/IssuedCertificate.ts';
@@ -339,6 +340,7 @@ export interface ProtoGrpcType {
       HomeBeforeRestore: MessageTypeDefinition<_skein_v1_HomeBeforeRestore, _skein_v1_HomeBeforeRestore__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
       ImageVolume: MessageTypeDefinition<_skein_v1_ImageVolume, _skein_v1_ImageVolume__Output>
+      Intent: MessageTypeDefinition<_skein_v1_Intent, _skein_v1_Intent__Output>
       IpamConfig: MessageTypeDefinition<_skein_v1_IpamConfig, _skein_v1_IpamConfig__Output>
       IpamOptions: MessageTypeDefinition<_skein_v1_IpamOptions, _skein_v1_IpamOptions__Output>
       IssuedCertificate: MessageTypeDefinition<_skein_v1_IssuedCertificate, _skein_v1_IssuedCertificate__Output>

@@ -135,6 +135,7 @@ export const MESSAGES = {
   ImageVerdicts: {"fields":{"verdicts":{"rule":"repeated","type":"ImageVerdict","id":1}}},
   ImageVolume: {"fields":{"serviceId":{"type":"string","id":1},"target":{"type":"string","id":2}}},
   InstallPermit: {"fields":{"operation":{"type":"string","id":1}}},
+  Intent: {"fields":{"services":{"rule":"repeated","type":"ServiceSpec","id":1},"removedServices":{"rule":"repeated","type":"string","id":2},"networks":{"rule":"repeated","type":"NetworkSpec","id":3},"secrets":{"rule":"repeated","type":"SecretSpec","id":4},"configs":{"rule":"repeated","type":"SecretSpec","id":5},"volumes":{"rule":"repeated","type":"string","id":6}}},
   IpamConfig: {"oneofs":{"_subnet":{"oneof":["subnet"]},"_range":{"oneof":["range"]},"_gateway":{"oneof":["gateway"]}},"fields":{"subnet":{"type":"string","id":1,"options":{"proto3_optional":true}},"range":{"type":"string","id":2,"options":{"proto3_optional":true}},"gateway":{"type":"string","id":3,"options":{"proto3_optional":true}},"auxAddresses":{"keyType":"string","type":"string","id":4}}},
   IpamOptions: {"fields":{"driver":{"type":"string","id":1},"options":{"keyType":"string","type":"string","id":2},"configs":{"rule":"repeated","type":"IpamConfig","id":3}}},
   IssueCertificateRequest: {"fields":{"csrPem":{"type":"string","id":1},"token":{"type":"string","id":2},"availability":{"type":"NodeAvailability","id":3}}},
