@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Makes two packages that bring their own Node.js: a Debian package, and a tar archive for other systems.
 #   deploy/package.sh [FOLDER]     writes skein_VERSION_ARCH.deb and skein-VERSION-linux-ARCH.tar.gz (default: here)
+# It also writes skein-cli-VERSION.tgz, by deploy/package-cli.sh.
 # Needs npm, curl and dpkg-deb. The packages are for the kind of processor on which this runs.
 # SKEIN_PACKAGE_NODE chooses another release line of Node.js than that of deploy/fetch-node.sh.
 set -euo pipefail
@@ -73,4 +74,5 @@ sed -e "s|@VERSION@|$version|" -e "s|@ARCHITECTURE@|$architecture|" -e "s|@SIZE@
 echo /etc/skein/skeind.env >"$root/DEBIAN/conffiles"
 install -m 755 deploy/debian/{preinst,postinst,prerm,postrm} "$root/DEBIAN"
 dpkg-deb --root-owner-group -Zzstd --build "$root" "$out/skein_${version}_$architecture.deb" >/dev/null
-ls -lh "$out/skein_${version}_$architecture.deb" "$out/skein-$version-linux-$architecture.tar.gz"
+deploy/package-cli.sh "$out" >/dev/null
+ls -lh "$out/skein-cli-$version.tgz" "$out/skein_${version}_$architecture.deb" "$out/skein-$version-linux-$architecture.tar.gz"

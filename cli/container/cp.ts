@@ -8,7 +8,8 @@ import { toggle } from '../flags/flag.ts';
 import { humanSize } from '../../shared/formats/units.ts';
 import { receiveArchive } from '../image/archive.ts';
 import { baseOf, copyPlace, splitArgument } from './copy/copy_place.ts';
-import { isLocalDirectory, packLocal, unpackLocal } from './copy/local_files.ts';
+import type { OnSkipped } from './copy/file_system.ts';
+import { isLocalDirectory, localFileSystem, unpackLocal, uploadOf } from './copy/local_files.ts';
 
 const STAT_HEADER = 'x-docker-container-path-stat';
 /** Bits of Go's os.FileMode. */
@@ -93,7 +94,8 @@ async function copyOut({ api, stdout, stderr }: Context, copy: Copy): Promise<vo
   const stat = readStat(archive.headers[STAT_HEADER]);
   // With -L the copy has the name of the link.
   const source = { base: baseOf(copy.from), isDirectory: stat !== undefined && isKind(stat, DIRECTORY) };
-  const size = await unpackLocal(archive, baseOf(from), copyPlace(source, { path, isDirectory }));
+  const place = { ...copyPlace(source, { path, isDirectory }), base: baseOf(from) };
+  const size = await unpackLocal(await localFileSystem(), archive, place, warnOfSkipped(stderr));
   tell(stderr, copy, size, path);
 }
 
@@ -117,7 +119,8 @@ async function copyIn({ api, stdin, stderr }: Context, copy: Copy): Promise<void
   const source = { base: baseOf(resolvedName(copy.from)), isDirectory: from.isDirectory };
   const place = copyPlace(source, { path, isDirectory });
   let size = 0;
-  const upload = packLocal(from.path, place.name, (bytes) => {
+  const archive = (await localFileSystem()).pack(from.path, place.name, warnOfSkipped(stderr));
+  const upload = uploadOf(archive, (bytes) => {
     size += bytes;
   });
   await send(api, copy, place.directory, upload);
@@ -175,6 +178,10 @@ function isKind({ mode }: PathStat, bit: number): boolean {
 
 function archivePath(container: string): string {
   return posix.join('/containers', encodeURIComponent(container), 'archive');
+}
+
+function warnOfSkipped(stderr: Context['stderr']): OnSkipped {
+  return (name) => stderr.write(`Warning: ${name} was left out, because it is no file, folder or link\n`);
 }
 
 function tell(stderr: Context['stderr'], { isQuiet }: Copy, size: number, place: string): void {

@@ -1,33 +1,26 @@
-// Packs files of this machine for a container, and unpacks those of a container here.
-import { closeSync, openSync, statSync } from 'node:fs';
-import { posix } from 'node:path';
+// Packs files of this machine for a container, and unpacks those of a container here. How files are read and written
+// depends on the system.
+import { statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { bytesOf, textOf } from '../../../shared/file_tree/names.ts';
-import { isCopiedAttribute, TreePacker } from '../../../shared/file_tree/tree_packer.ts';
-import { TreeWriter } from '../../../shared/file_tree/tree_writer.ts';
 import type { TarEntry } from '../../../shared/formats/tar/entry.ts';
 import { TarReader } from '../../../shared/formats/tar/reader.ts';
-import { baseOf, type CopyPlace } from './copy_place.ts';
+import type { CopyPlace } from './copy_place.ts';
+import type { FileSystem, OnSkipped } from './file_system.ts';
 
-/** Packs a file or directory under another name. @param onBytes hears how many bytes were packed */
-export function packLocal(path: string, name: string, onBytes: (bytes: number) => void): Readable {
-  const isContent = baseOf(path) === '.' || path === '/';
-  const parent = openSync(isContent ? path : posix.dirname(path), 'r');
-  const packer = new TreePacker({ keepsAttribute: isCopiedAttribute });
+/** The package for laptops has portable_files.ts in place of linux_files.ts, on Linux too. */
+export async function localFileSystem(): Promise<FileSystem> {
+  const { files } =
+    process.platform === 'linux' ? await import('./linux_files.ts') : await import('./portable_files.ts');
+  return files;
+}
+
+/** @param onBytes hears how many bytes were packed */
+export function uploadOf(archive: Iterable<Buffer>, onBytes: (bytes: number) => void): Readable {
   function* chunks(): Generator<Buffer> {
-    try {
-      for (const part of [
-        packer.add(parent, isContent ? '.' : posix.basename(path), textOf(Buffer.from(name))),
-        packer.finish(),
-      ]) {
-        for (const chunk of part) {
-          onBytes(chunk.length);
-          // The stream keeps it while the packer goes on.
-          yield Buffer.from(chunk);
-        }
-      }
-    } finally {
-      closeSync(parent);
+    for (const chunk of archive) {
+      onBytes(chunk.length);
+      yield chunk;
     }
   }
   return Readable.from(chunks(), { objectMode: false });
@@ -38,12 +31,12 @@ export function packLocal(path: string, name: string, onBytes: (bytes: number) =
  * @returns the size of the archive in bytes
  */
 export async function unpackLocal(
+  files: FileSystem,
   archive: AsyncIterable<Buffer>,
-  base: string,
-  { directory, name }: CopyPlace,
+  { base, directory, name }: CopyPlace & { readonly base: string },
+  onSkipped: OnSkipped,
 ): Promise<number> {
-  const root = openSync(directory, 'r');
-  const writer = new TreeWriter(root, '/', { keepsKinds: true, owner: 'caller' });
+  const writer = files.writer(directory, onSkipped);
   const old = textOf(Buffer.from(base === '/' ? '' : base));
   const renamed = (path: Buffer): Buffer =>
     textOf(path).startsWith(old)
@@ -70,7 +63,6 @@ export async function unpackLocal(
     return size;
   } finally {
     writer.close();
-    closeSync(root);
   }
 }
 
