@@ -18,6 +18,7 @@ const ALONE = [
   'shared/{file_tree,system_calls}/*.test.ts',
   'shared/rpc/**/*.test.ts',
   'cli/client/ssh.test.ts',
+  'cli/contexts/reach.test.ts',
   'daemon/api/containers/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'manager/free_memory.test.ts',

@@ -1,6 +1,7 @@
 // What a command consists of: flags, arguments, help and the function that runs it. Each command is one file.
 import type { Context } from './context.ts';
-import { UsageError } from './errors.ts';
+import { ContextStore } from './contexts/store.ts';
+import { CliError, UsageError } from './errors.ts';
 import type { FlagTable } from './flags/flag.ts';
 import { type Call, parseFlags } from './flags/parse.ts';
 
@@ -15,6 +16,8 @@ export interface CommandSpec<F extends FlagTable> {
   readonly args: { readonly min: number; readonly max?: number };
   /** False: flags end at the first argument. */
   readonly interspersed?: boolean;
+  /** It changes the host that it reaches, so it must not take whichever manager answers. */
+  readonly needsOneHost?: boolean;
   /** @returns the exit code, 0 when nothing is returned. */
   run(context: Context, call: Call<F>): Promise<number | undefined>;
 }
@@ -38,9 +41,21 @@ export function defineCommand<F extends FlagTable>(spec: CommandSpec<F>): Comman
     execute: async (context, words) => {
       const call = parseFlags(spec.flags, words, { interspersed: spec.interspersed ?? true });
       checkCount(spec.usage, spec.args, call.args.length);
+      if (spec.needsOneHost === true) {
+        checkOneHost(context);
+      }
       return (await spec.run(context, call)) ?? 0;
     },
   };
+}
+
+function checkOneHost({ api: { endpoint }, env }: Context): void {
+  const addresses = endpoint.kind === 'context' ? new ContextStore(env).read(endpoint.name).Addresses : [];
+  if (addresses.length > 1) {
+    throw new CliError(
+      `this command changes one host, and ${endpoint.address} has several: name the host with -H, such as -H ${addresses[0]}`,
+    );
+  }
 }
 
 function checkCount(usage: string, { min, max }: { min: number; max?: number }, count: number): void {

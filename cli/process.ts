@@ -19,6 +19,8 @@ export function runProcess(words: readonly string[]): Promise<number> {
 }
 
 function processContext(endpoint: Endpoint): Context {
+  const api = new Client(endpoint);
+  process.once('exit', () => api.close());
   return {
     // Opened only when a command reads it, because an open stdin keeps the process alive.
     get stdin() {
@@ -27,7 +29,7 @@ function processContext(endpoint: Endpoint): Context {
     stdout: new GuardedOutput(process.stdout),
     stderr: new GuardedOutput(process.stderr),
     env: process.env,
-    api: new Client(endpoint),
+    api,
     now: () => Date.now(),
     sleep,
     interrupt: { signal: once(interruptSignal) },

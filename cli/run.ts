@@ -1,11 +1,12 @@
 // Turns a command line into an exit code: global flags, the named command, help, and errors on stderr. It prints only
 // through the given streams and never ends the process.
-import { DEFAULT_HOST, type Endpoint, findEndpoint } from './client/host.ts';
+import { type Endpoint, findEndpoint } from './client/host.ts';
 import type { Command } from './command.ts';
 import type { Context, Output } from './context.ts';
-import { CliError, EXIT_FAILURE, EXIT_USAGE, UsageError } from './errors.ts';
-import { list, text, toggle } from './flags/flag.ts';
+import { type Advised, withAdvice } from './contexts/advice.ts';
+import { CliError, EXIT_FAILURE, UsageError } from './errors.ts';
 import { HelpRequested, parseFlags } from './flags/parse.ts';
+import { GLOBAL_FLAGS, hostOptions } from './global_flags.ts';
 import { ROOT } from './tree.ts';
 import { type Entry, entryOf, type Group, isGroup } from './tree_entry.ts';
 import { unknownCommand } from './unknown_command.ts';
@@ -18,27 +19,13 @@ export interface RunEnvironment {
   context(endpoint: Endpoint): Context;
 }
 
-const GLOBAL_FLAGS = {
-  as: text('Act with the rights of this grant, to see what it may do'),
-  host: list(
-    `Daemon socket to connect to (or SKEIN_HOST, DOCKER_HOST; default ${DEFAULT_HOST})`,
-    'H',
-    'string',
-  ),
-  tls: toggle('Use TLS without checking the daemon'),
-  tlscacert: text('Trust certificates signed only by this CA'),
-  tlscert: text('Path to TLS certificate file'),
-  tlskey: text('Path to TLS key file'),
-  tlsverify: toggle('Use TLS and verify the daemon (or DOCKER_TLS_VERIFY)'),
-  version: toggle('Print version information and quit', 'v'),
-};
-
 /** @returns the exit code */
 export async function run(words: readonly string[], environment: RunEnvironment): Promise<number> {
   if (words[0] === COMPLETE) {
     return completeLine(words.slice(1), environment);
   }
   let found: Found | undefined;
+  let advised: Advised | undefined;
   try {
     const line = parseFlags(GLOBAL_FLAGS, words, { interspersed: false });
     if (line.flags.version) {
@@ -53,10 +40,16 @@ export async function run(words: readonly string[], environment: RunEnvironment)
     if (asksForHelp(command, found.rest)) {
       throw new HelpRequested();
     }
-    const endpoint = findEndpoint(hostOptions(line.flags), environment.env);
-    return await command.execute(environment.context(endpoint), found.rest);
+    const warn = (text: string) => environment.stderr.write(`${text}\n`);
+    const endpoint = findEndpoint({ ...hostOptions(line.flags), warn }, environment.env);
+    advised = withAdvice(environment.context(endpoint));
+    return await command.execute(advised.context, found.rest);
   } catch (error) {
-    return report(error, found, environment);
+    // The usage of a command is the same for every cluster.
+    const { stderr } = error instanceof UsageError ? environment : (advised?.context ?? environment);
+    return await report(error, found, { ...environment, stderr });
+  } finally {
+    advised?.finish();
   }
 }
 
@@ -69,8 +62,8 @@ async function completeLine(
 ): Promise<number> {
   const { answerCompletion } = await import('./completion/answer.ts');
   const api = (flags: Parameters<typeof hostOptions>[0]) =>
-    context(findEndpoint(hostOptions(flags), env)).api;
-  stdout.write(await answerCompletion(words, GLOBAL_FLAGS, api));
+    context(findEndpoint({ ...hostOptions(flags), isUnattended: true }, env)).api;
+  stdout.write(await answerCompletion(words, GLOBAL_FLAGS, api, env));
   return 0;
 }
 
@@ -149,27 +142,4 @@ async function report(
     stderr.write(`${error.message}${usage === undefined ? '' : `\n\nUsage:  skein ${usage}`}${more}\n`);
   }
   return error.exitCode;
-}
-
-function hostOptions(flags: {
-  readonly as: string | undefined;
-  readonly host: readonly string[];
-  readonly tls: boolean;
-  readonly tlsverify: boolean;
-  readonly tlscacert: string | undefined;
-  readonly tlscert: string | undefined;
-  readonly tlskey: string | undefined;
-}) {
-  if (flags.host.length > 1) {
-    throw new CliError('specify only one -H', { exitCode: EXIT_USAGE });
-  }
-  return {
-    as: flags.as,
-    host: flags.host[0],
-    tls: flags.tls,
-    tlsVerify: flags.tlsverify,
-    tlsCaCert: flags.tlscacert,
-    tlsCert: flags.tlscert,
-    tlsKey: flags.tlskey,
-  };
 }

@@ -24,6 +24,17 @@ const CLUSTER: Group = {
   },
 };
 
+const CONTEXT: Group = {
+  summary: 'Manage the names of clusters on this machine',
+  entries: {
+    create: leaf('Give the managers of a cluster a name', () => import('./contexts/create.ts')),
+    ls: leaf('List contexts', () => import('./contexts/ls.ts'), 'list'),
+    rm: leaf('Remove one or more contexts', () => import('./contexts/rm.ts'), 'remove'),
+    show: leaf('Print the name of the context in use', () => import('./contexts/show.ts')),
+    use: leaf('Set the current context', () => import('./contexts/use.ts')),
+  },
+};
+
 const NODE: Group = {
   summary: 'Manage Swarm nodes',
   entries: {
@@ -363,6 +374,7 @@ export const ROOT: Group = {
     cluster: CLUSTER,
     config: CONFIG,
     container: CONTAINER,
+    context: CONTEXT,
     domain: DOMAIN,
     image: IMAGE,
     network: NETWORK,

@@ -6,7 +6,7 @@ import { ROOT } from './tree.ts';
 import { type Group, isGroup, leafOf } from './tree_entry.ts';
 
 /** Docker's commands that neither skein nor its daemon has. A similar word would do something else. */
-const UNSERVED_WORDS = ['buildx', 'compose', 'context', 'manifest', 'plugin', 'trust'];
+const UNSERVED_WORDS = ['buildx', 'compose', 'manifest', 'plugin', 'trust'];
 
 /** @param path the names before the word: `service` */
 export function unknownCommand(group: Group, path: readonly string[], word: string): CliError {

@@ -31,6 +31,7 @@ export const command = defineCommand({
     nodes: unsigned('Wait until so many nodes are ready, and spread the data over them (default 1)'),
   },
   args: { min: 0, max: 1 },
+  needsOneHost: true,
   async run(context, { flags, args: [repository] }) {
     const moment = readMoment(flags, context.now());
     const access = await readAccess(repository, flags);

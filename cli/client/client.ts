@@ -7,13 +7,18 @@ import { pipeline } from 'node:stream/promises';
 import { AS_HEADER } from '../../shared/api/access.ts';
 import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { CliError, ConnectionError, messageOf } from '../errors.ts';
-import type { Endpoint } from './host.ts';
+import type { Address, Endpoint } from './host.ts';
 import { connect, type Transport } from './transport.ts';
 
 /** A daemon that sends nothing for so long hangs. Joining may take 20 s. */
 const IDLE_LIMIT_MS = 120_000;
 /** The longest JSON answer; 100,000 tasks are about 200 MB. */
 const BODY_LIMIT_BYTES = 512 * 1024 * 1024;
+
+const CONTEXT_ADVICE = `
+To work on a cluster from this machine, name its managers:
+  skein context create prod ssh://USER@MANAGER1 ssh://USER@MANAGER2
+  skein context use prod`;
 
 export type QueryValue = string | number | boolean | undefined | readonly string[];
 /** Docker's filters: name to values. */
@@ -53,12 +58,45 @@ export function hasCode(error: unknown, code: string, fromOlder: (text: string) 
   );
 }
 
+/** The daemon that a client talks to. */
+interface Line {
+  readonly address: Address & Pick<Endpoint, 'source'>;
+  readonly transport: Transport;
+}
+
 export class Client {
-  readonly endpoint: Endpoint;
-  private transport: Promise<Transport> | undefined;
+  private target: Endpoint;
+  private connecting: Promise<Line> | undefined;
+  private line: Line | undefined;
 
   constructor(endpoint: Endpoint) {
-    this.endpoint = endpoint;
+    this.target = endpoint;
+  }
+
+  get endpoint(): Endpoint {
+    return this.target;
+  }
+
+  /** Only before the first call, because a command stays with its daemon. */
+  redirect(endpoint: Endpoint): void {
+    if (this.connecting !== undefined) {
+      throw new Error(`the command has already asked ${this.target.address}`);
+    }
+    this.target = endpoint;
+  }
+
+  /** The address in use. For a context, this finds a manager. */
+  async reached(): Promise<Address> {
+    return (await this.connected()).address;
+  }
+
+  /** Ends all connections, and an ssh login that they share. */
+  close(): void {
+    this.line?.transport.options.agent.destroy();
+    const address = this.line?.address ?? this.target;
+    if (address.kind === 'ssh') {
+      address.hangUp?.();
+    }
   }
 
   get<T>(path: string, call: Call = {}): Promise<T> {
@@ -103,7 +141,7 @@ export class Client {
           (error: unknown) => reject(error),
         );
       });
-      request.once('error', (error) => reject(explain(error, this.endpoint)));
+      request.once('error', (error) => reject(this.explain(error)));
     });
     request.end(call.body === undefined ? undefined : JSON.stringify(call.body));
     return await answered;
@@ -124,9 +162,38 @@ export class Client {
     }
   }
 
+  private connected(signal?: AbortSignal): Promise<Line> {
+    this.connecting ??= this.connect(signal).then(
+      (line) => {
+        this.line = line;
+        return line;
+      },
+      (error: unknown) => {
+        // Nothing was sent, so a later call may search again.
+        this.connecting = undefined;
+        throw error;
+      },
+    );
+    return this.connecting;
+  }
+
+  private async connect(signal: AbortSignal | undefined): Promise<Line> {
+    const { target } = this;
+    if (target.kind !== 'context') {
+      return { address: target, transport: await connect(target) };
+    }
+    const { reach } = await import('../contexts/reach.ts');
+    const manager = await reach(target, (address) => new Client({ ...address, as: target.as }), signal);
+    return manager.connected();
+  }
+
+  private explain(error: NodeJS.ErrnoException): ConnectionError {
+    return explain(error, this.line?.address ?? this.target);
+  }
+
   private async begin(method: string, path: string, call: Call): Promise<ClientRequest> {
-    this.transport ??= connect(this.endpoint);
-    const { http, options } = await this.transport;
+    const { address, transport } = await this.connected(call.signal);
+    const { http, options } = transport;
     const json = call.body === undefined ? undefined : JSON.stringify(call.body);
     return http.request({
       ...options,
@@ -134,7 +201,7 @@ export class Client {
       path: `${path}${queryString(call)}`,
       headers: {
         // Over tcp Node.js sets the host, and TLS checks the certificate against it.
-        ...(this.endpoint.kind !== 'tcp' && { host: 'skein' }),
+        ...(address.kind !== 'tcp' && { host: 'skein' }),
         'user-agent': 'skein-cli',
         ...(this.endpoint.as !== undefined && { [AS_HEADER]: this.endpoint.as }),
         ...(json !== undefined && {
@@ -157,7 +224,7 @@ export class Client {
     }
     const answered = new Promise<IncomingMessage>((resolve, reject) => {
       request.once('response', resolve);
-      request.once('error', (error) => reject(call.signal?.aborted ? error : explain(error, this.endpoint)));
+      request.once('error', (error) => reject(call.signal?.aborted ? error : this.explain(error)));
     });
     if (call.upload === undefined) {
       request.end(call.body === undefined ? undefined : JSON.stringify(call.body));
@@ -234,7 +301,10 @@ function explain(error: NodeJS.ErrnoException, endpoint: Endpoint): ConnectionEr
   }
   const { address } = endpoint;
   if (error.code === 'ENOENT' || error.code === 'ECONNREFUSED') {
-    return new ConnectionError(`no skein daemon at ${address}: is skeind running?`, { cause: error });
+    const advice = endpoint.source === 'default' ? CONTEXT_ADVICE : '';
+    return new ConnectionError(`no skein daemon at ${address}: is skeind running?${advice}`, {
+      cause: error,
+    });
   }
   if (error.code === 'EACCES' || error.code === 'EPERM') {
     return new ConnectionError(

@@ -1,7 +1,8 @@
-// Where the daemon is, and how to reach it: `-H`, SKEIN_HOST, DOCKER_HOST, or the socket of this machine;
-// TLS material for tcp:// from flags or DOCKER_TLS_VERIFY and DOCKER_CERT_PATH.
+// Where the daemon is, and how to reach it: a flag, a variable, the current context, or the socket of this machine.
+// TLS material for tcp:// comes from flags, or from DOCKER_TLS_VERIFY and DOCKER_CERT_PATH.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { ContextStore, DEFAULT_CONTEXT } from '../contexts/store.ts';
 import { CliError, EXIT_USAGE } from '../errors.ts';
 import type { Dial, SshTarget } from './ssh.ts';
 
@@ -18,17 +19,56 @@ export interface HostOptions {
   readonly tlsCaCert: string | undefined;
   readonly tlsCert: string | undefined;
   readonly tlsKey: string | undefined;
+  readonly context?: string | undefined;
+  /** Hears of managers that a context has passed over. */
+  readonly warn?: (line: string) => void;
+  /** Nobody would see a question of ssh. */
+  readonly isUnattended?: boolean;
 }
+
+export const PLAIN_OPTIONS: HostOptions = {
+  host: undefined,
+  tls: false,
+  tlsVerify: false,
+  tlsCaCert: undefined,
+  tlsCert: undefined,
+  tlsKey: undefined,
+};
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export type Endpoint = Address & {
+/** In the order in which they count. */
+const VARIABLES = ['SKEIN_CONTEXT', 'SKEIN_HOST', 'DOCKER_HOST'] as const;
+
+/** What has chosen the cluster. */
+type Source = '-H' | '--context' | (typeof VARIABLES)[number] | 'project' | 'current' | 'default';
+
+export type Endpoint = (Address | ContextEndpoint) & {
   /** The grant whose rights the client takes in place of its own. */
   readonly as?: string | undefined;
+  readonly source?: Source;
+  readonly options?: HostOptions;
 };
 
-type Address =
-  | { readonly kind: 'ssh'; readonly address: string; readonly target: SshTarget; readonly dial?: Dial }
+/** Its file is read at the first call, so that `skein context` can mend a missing one. */
+export interface ContextEndpoint {
+  readonly kind: 'context';
+  /** For messages: `context prod`. */
+  readonly address: string;
+  readonly name: string;
+  readonly options: HostOptions;
+  readonly env: Environment;
+}
+
+export type Address =
+  | {
+      readonly kind: 'ssh';
+      readonly address: string;
+      readonly target: SshTarget;
+      readonly dial?: Dial;
+      /** Ends a login that the connections share. */
+      readonly hangUp?: () => void;
+    }
   | { readonly kind: 'unix'; readonly address: string; readonly path: string }
   | {
       readonly kind: 'tcp';
@@ -46,14 +86,55 @@ export interface TlsFiles {
   readonly key: string | undefined;
 }
 
-/** @throws CliError (125) when the address cannot be understood */
+/** A project may still choose in place of the current context. @throws CliError (125) for a bad or ambiguous choice */
 export function findEndpoint(options: HostOptions, env: Environment): Endpoint {
-  const address = findAddress(options, env);
-  return options.as === undefined ? address : { ...address, as: options.as };
+  if (options.host !== undefined && options.context !== undefined) {
+    throw new CliError('specify either -H or --context', { exitCode: EXIT_USAGE });
+  }
+  if (options.host !== undefined) {
+    return hostEndpoint(options.host, '-H', options, env);
+  }
+  if (options.context !== undefined) {
+    return contextEndpoint(options.context, '--context', options, env);
+  }
+  if (env['SKEIN_CONTEXT'] && env['SKEIN_HOST']) {
+    throw new CliError('both SKEIN_CONTEXT and SKEIN_HOST are set: unset one', { exitCode: EXIT_USAGE });
+  }
+  const variable = hostVariable(env);
+  if (variable !== undefined) {
+    const choose = variable === 'SKEIN_CONTEXT' ? contextEndpoint : hostEndpoint;
+    return choose(env[variable] ?? '', variable, options, env);
+  }
+  const current = new ContextStore(env).current();
+  return contextEndpoint(current, current === DEFAULT_CONTEXT ? 'default' : 'current', options, env);
 }
 
-function findAddress(options: HostOptions, env: Environment): Address {
-  const address = options.host ?? nonEmpty(env['SKEIN_HOST']) ?? nonEmpty(env['DOCKER_HOST']) ?? DEFAULT_HOST;
+/** The variable that chooses the cluster, if one is set. */
+export function hostVariable(env: Environment): (typeof VARIABLES)[number] | undefined {
+  return VARIABLES.find((name) => nonEmpty(env[name]) !== undefined);
+}
+
+export function contextEndpoint(
+  name: string,
+  source: Source,
+  options: HostOptions,
+  env: Environment,
+): Endpoint {
+  return name === DEFAULT_CONTEXT
+    ? hostEndpoint(DEFAULT_HOST, source, options, env)
+    : { kind: 'context', address: `context ${name}`, name, env, source, options, as: options.as };
+}
+
+function hostEndpoint(address: string, source: Source, options: HostOptions, env: Environment): Endpoint {
+  return { ...parseAddress(address, options, env), source, options, as: options.as };
+}
+
+export function contextName(endpoint: Endpoint): string {
+  return endpoint.kind === 'context' ? endpoint.name : DEFAULT_CONTEXT;
+}
+
+/** @throws CliError (125) when the address cannot be understood */
+export function parseAddress(address: string, options: HostOptions, env: Environment): Address {
   if (address.startsWith('unix://')) {
     return { kind: 'unix', address, path: address.slice('unix://'.length) };
   }

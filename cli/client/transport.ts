@@ -1,6 +1,6 @@
 // How requests get to the daemon: over a unix socket, tcp with or without TLS, or ssh. Knows nothing of what they ask.
 import type { Agent, ClientRequest, RequestOptions } from 'node:http';
-import { type Endpoint, readTls } from './host.ts';
+import { type Address, readTls } from './host.ts';
 
 export interface Transport {
   readonly http: { request(options: RequestOptions): ClientRequest };
@@ -12,7 +12,7 @@ const NO_SERVER_NAME = { servername: '' };
 /** Node gives each address of a name only 250 ms. This is enough for one lost packet. */
 const PATIENT = { autoSelectFamilyAttemptTimeout: 2_500 };
 
-export async function connect(endpoint: Endpoint): Promise<Transport> {
+export async function connect(endpoint: Address): Promise<Transport> {
   if (endpoint.kind === 'tcp' && endpoint.tls !== undefined) {
     const https = await import('node:https');
     const agent = new https.Agent({ keepAlive: true, ...PATIENT, ...(await readTls(endpoint.tls)) });

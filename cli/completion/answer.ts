@@ -1,5 +1,7 @@
 // The lines that a shell's completion script reads: candidates with their summaries, names from the daemon.
 import type { Client } from '../client/client.ts';
+import type { Environment } from '../client/host.ts';
+import { ContextStore, DEFAULT_CONTEXT } from '../contexts/store.ts';
 import { UsageError } from '../errors.ts';
 import type { FlagTable, Values } from '../flags/flag.ts';
 import { parseFlags } from '../flags/parse.ts';
@@ -11,14 +13,23 @@ export async function answerCompletion<F extends FlagTable>(
   words: readonly string[],
   globalFlags: F,
   api: (flags: Values<F>) => Client,
+  env: Environment,
 ): Promise<string> {
   const typed = words.at(-1) ?? '';
+  const fitting = (names: readonly string[]) =>
+    names.filter((name) => name.startsWith(typed)).map((word) => ({ word, summary: '' }));
+  const contexts = () => [DEFAULT_CONTEXT, ...new ContextStore(env).names()];
   try {
     const line = parseFlags(globalFlags, words, { interspersed: false });
+    if (line.args.length === 0 && words.at(-2) === '--context') {
+      return lines(fitting(contexts()), false);
+    }
     const { candidates, names, files } = await complete(line.args);
-    const named = names === undefined ? [] : await namesOf(api(line.flags), names);
-    const fitting = named.filter((name) => name.startsWith(typed));
-    return lines([...candidates, ...fitting.map((word) => ({ word, summary: '' }))], files);
+    if (names === undefined) {
+      return lines(candidates, files);
+    }
+    const named = names === 'context' ? contexts() : await namesOf(api(line.flags), names);
+    return lines([...candidates, ...fitting(named)], files);
   } catch (error) {
     // A global flag is half typed.
     if (error instanceof UsageError) {

@@ -26,7 +26,7 @@ export type NameKind = (typeof NAME_KINDS)[number];
 
 export interface Completion {
   readonly candidates: readonly Candidate[];
-  readonly names?: NameKind;
+  readonly names?: NameKind | 'context';
   /** True where a file name is expected. */
   readonly files: boolean;
 }
@@ -105,6 +105,9 @@ const HELP: Candidate = { word: '--help', summary: 'Print usage' };
 /** The usage line says what an argument is: `service rm SERVICE [SERVICE...]`. */
 function argument(usage: string): Completion {
   const places = usage.match(/[A-Z][A-Z_]+|\bfile\b/g)?.filter((place) => place !== 'OPTIONS') ?? [];
+  if (usage.startsWith('context ') && places.includes('CONTEXT')) {
+    return { candidates: [], names: 'context', files: false };
+  }
   const names = NAME_KINDS.find((kind) =>
     places.some((place) => place.split('_').includes(kind.toUpperCase())),
   );

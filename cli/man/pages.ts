@@ -1,6 +1,7 @@
 // The manual of `skein`: a page for each command and each group, from the tables that --help is made from.
 import type { Command } from '../command.ts';
 import { type FlagTable, listedFlags } from '../flags/flag.ts';
+import { GLOBAL_FLAGS } from '../global_flags.ts';
 import { flagHead } from '../help.ts';
 import { ROOT } from '../tree.ts';
 import { type Group, isGroup, listedEntries } from '../tree_entry.ts';
@@ -38,6 +39,7 @@ async function ofGroup(path: readonly string[], group: Group, date: string): Pro
     text: [
       top(path, group.summary, date),
       section('Synopsis', verbatim(`${name.replaceAll('-', ' ')} COMMAND`)),
+      path.length === 0 ? section('Options', options(GLOBAL_FLAGS)) : '',
       section('Commands', rows),
     ].join(''),
   };

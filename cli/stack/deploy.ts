@@ -14,6 +14,7 @@ import { partOfGoal, selectedKeys } from './daily/selection.ts';
 import { type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
 import { readCommit, readOrigin } from './origin.ts';
+import { followProject } from './project_context.ts';
 import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 import { readSources } from './sources.ts';
 import { translate } from './specs/translate.ts';
@@ -63,6 +64,7 @@ export const command = defineCommand({
       );
     }
     const loaded = await loadProject({ ...loadOptions(context, flags, name), services });
+    followProject(context, loaded.context());
     const { project } = loaded;
     if (!STACK_NAME.test(project.name)) {
       throw new UsageError(`invalid stack name "${project.name}": use up to 50 letters, digits, "-" and "_"`);
@@ -106,7 +108,9 @@ export async function goalOf(
 ): Promise<Goal> {
   const { project } = loaded;
   const ownNode =
-    context.api.endpoint.kind === 'unix' ? (await context.api.get<Info>('/info')).Swarm?.NodeID : undefined;
+    (await context.api.reached()).kind === 'unix'
+      ? (await context.api.get<Info>('/info')).Swarm?.NodeID
+      : undefined;
   const sources = {
     ...readSources(loaded, await withNewVolumes(context, project, cluster), ownNode),
     constraints: flags.constraint,

@@ -4,6 +4,7 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
+import { enterFolder } from './daily/target.ts';
 import { groupBy, isOneOff, STACK_LABEL } from './model.ts';
 
 const COLUMNS = {
@@ -19,7 +20,9 @@ export const command = defineCommand({
   examples: [['stack ls', 'show every stack, also those that docker has deployed']],
   flags: { format: text('Format output using a custom template: table, json, "table TEMPLATE" or TEMPLATE') },
   args: { min: 0, max: 0 },
-  async run({ api, stdout }, { flags: { format } }) {
+  async run(context, { flags: { format } }) {
+    const { api, stdout } = context;
+    await enterFolder(context);
     const services = await api.get<readonly Service[]>('/services', { filters: { label: [STACK_LABEL] } });
     const lasting = services.filter(({ Spec }) => !isOneOff(Spec));
     const rows = [...groupBy(lasting, ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '')]

@@ -60,7 +60,7 @@ export const command = defineCommand({
     if (flags.volumes && flags.detach) {
       throw new UsageError('--volumes waits for the tasks to end: leave out --detach');
     }
-    const stacks = args.length > 0 ? args : [await stackName(context, flags, undefined, 'refuse')];
+    const stacks = [await stackName(context, flags, args[0], 'refuse'), ...args.slice(1)];
     // All questions come first, so that a no changes nothing.
     const volumes = new Map<string, readonly Volume[]>();
     for (const stack of flags.volumes ? stacks : []) {

@@ -36,6 +36,7 @@ export const command = defineCommand({
     ),
   },
   args: { min: 0, max: 0 },
+  needsOneHost: true,
   async run({ api, stdout }, { flags, changed }) {
     const https = await withHttps({}, flags, changed);
     if (flags['force-new-cluster'] && https.Labels !== undefined) {

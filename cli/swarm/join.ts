@@ -24,6 +24,7 @@ export const command = defineCommand({
     token: text('Token for entry into the swarm'),
   },
   args: { min: 1, max: 1 },
+  needsOneHost: true,
   async run({ api, stdout, stderr }, { flags, args }) {
     await api.post('/swarm/join', {
       body: {

@@ -17,6 +17,7 @@ export const command = defineCommand({
     ),
   },
   args: { min: 0, max: 0 },
+  needsOneHost: true,
   async run({ api, stdout }, { flags }) {
     await api.post('/swarm/leave', { query: { force: flags.force } });
     stdout.write('Node left the swarm.\n');

@@ -25,6 +25,7 @@ export const command = defineCommand({
     'unlock-key-file': text('The backup is sealed by an unlock key: read it from this file'),
   },
   args: { min: 1, max: 1 },
+  needsOneHost: true,
   async run(context, { flags, args: [file = ''] }) {
     const keyFile = flags['unlock-key-file'];
     const [header, what, secretFile] =

@@ -11,6 +11,7 @@ export const command = defineCommand({
   ],
   flags: {},
   args: { min: 0, max: 0 },
+  needsOneHost: true,
   async run(context) {
     const key = (await readHidden(context, 'Please enter unlock key: ')).trim();
     await context.api.post('/swarm/unlock', { body: { UnlockKey: key } });

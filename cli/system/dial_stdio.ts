@@ -1,5 +1,6 @@
 // skein system dial-stdio: joins the standard streams to the daemon's socket. `skein -H ssh://HOST` runs it over there.
 import { connect as connectSocket } from 'node:net';
+import { DEFAULT_HOST, PLAIN_OPTIONS, parseAddress } from '../client/host.ts';
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { writePaced } from '../paced_write.ts';
@@ -11,7 +12,9 @@ export const command = defineCommand({
   flags: {},
   args: { min: 0, max: 0 },
   async run({ api, stdin, stdout }) {
-    const { endpoint } = api;
+    // A client that logs in here means this host, whichever context the account has chosen for its own commands.
+    const endpoint =
+      api.endpoint.source === 'current' ? parseAddress(DEFAULT_HOST, PLAIN_OPTIONS, {}) : api.endpoint;
     if (endpoint.kind !== 'unix') {
       throw new CliError('dial-stdio joins the socket of this machine: use --host unix:///path/to/socket');
     }

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { OwnAccessJson } from '../../shared/api/access.ts';
 import { ApiError, type Client } from '../client/client.ts';
+import type { Endpoint } from '../client/host.ts';
 import { defineCommand } from '../command.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
@@ -53,7 +54,7 @@ export const command = defineCommand({
     const onToken = (token: string) =>
       stdout.write(`\nA browser signed in. For another one:\n\n  ${address}#token=${token}\n`);
     const sessions = new Sessions({ now, onToken }, { passwords });
-    const command = api.endpoint.kind === 'unix' ? 'skein' : `skein -H ${api.endpoint.address}`;
+    const command = commandFor(api.endpoint);
     const onAction = (browser: string, action: string) =>
       stderr.write(`${new Date(now()).toISOString()} ${browser} ${oneLine(action)}\n`);
     const server = new PageServer(
@@ -76,6 +77,14 @@ export const command = defineCommand({
     return EXIT_INTERRUPTED;
   },
 });
+
+/** The start of a command that reaches the same cluster. */
+function commandFor(endpoint: Endpoint): string {
+  if (endpoint.kind === 'context') {
+    return `skein --context ${endpoint.name}`;
+  }
+  return endpoint.kind === 'unix' ? 'skein' : `skein -H ${endpoint.address}`;
+}
 
 /** So that a worker, or a daemon of a release before 1.0.0, is refused in the terminal. */
 async function requireOverview(api: Client): Promise<void> {

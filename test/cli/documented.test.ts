@@ -14,7 +14,7 @@ const WRONG = /not implemented|not supported|already exists|conflicts with|in us
 /** Writes a file into the folder of the test. */
 const WRITES = /^skein swarm backup/;
 /** Would call the page's hosts by ssh. test/install runs it on hosts of its own. */
-const CALLS_HOSTS = /^skein cluster up/;
+const CALLS_HOSTS = /^skein (?:cluster up|context create)/;
 /** The headline of a screen. */
 const OUTPUT = /^skein \w+:/;
 
@@ -35,7 +35,7 @@ function commandsIn(page: string): readonly string[] {
       .flatMap((line) => /^(?:(?:\w+#|[a-z]+ .*\|) +)?(skein .*)$/.exec(line)?.[1] ?? [])
       .map((line) => line.replace(/ +[#<>] .*$/, ''))
       // The daemon is the test's own, also where a page names another host.
-      .map((line) => line.replace(/ -H \S+/, ''))
+      .map((line) => line.replace(/ (?:-H|--context) \S+/, ''))
       .filter((line) => !WRITES.test(line) && !CALLS_HOSTS.test(line) && !OUTPUT.test(line))
   );
 }

@@ -1,11 +1,13 @@
-// Chooses a project's files, folder, variables and name from flags, COMPOSE_ variables and default names.
+// Chooses a project's files, folder, variables, name and context from flags, COMPOSE_ variables and default names.
 import { basename, dirname, join, resolve } from 'node:path';
+import { isContextName, NAME_RULE } from '../../contexts/store.ts';
 import { ComposeError, NoComposeFile } from './errors.ts';
 import { expand } from './expand.ts';
 import { type Files, STANDARD_INPUT } from './files.ts';
+import { CONTEXT_KEY, CONTEXT_VARIABLE, type ProjectContext } from './project.ts';
 import type { Tally } from './tally.ts';
 import type { Variables } from './text/interpolate.ts';
-import { type Scope, textAt } from './tree.ts';
+import { type Scope, type Tree, textAt } from './tree.ts';
 
 /** In the order in which Compose prefers them. */
 const DEFAULT_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -103,12 +105,7 @@ export function chooseName(paths: readonly string[], files: Files, scope: Scope)
     }
     return wished;
   }
-  const written = paths.flatMap((path) =>
-    files.documents({ path }).map(({ value }) => {
-      const name = value instanceof Map ? value.get('name') : undefined;
-      return name && textAt(expand(name, files.nameOf(path), scope, 'name'));
-    }),
-  );
+  const written = topValues(paths, files, scope, 'name').map((tree) => textAt(tree));
   const name = normalName(written.findLast(Boolean) ?? '') || normalName(basename(scope.directory));
   if (name === '') {
     throw new ComposeError(
@@ -117,6 +114,42 @@ export function chooseName(paths: readonly string[], files: Files, scope: Scope)
     );
   }
   return name;
+}
+
+/** An empty value is an error, because a variable that was forgotten must not lead to the current context. */
+export function chooseContext(
+  paths: readonly string[],
+  files: Files,
+  scope: Scope,
+  inEnvFile: ReturnType<Files['writtenVariable']>,
+): ProjectContext | undefined {
+  const rule = `must be the name of a context: ${NAME_RULE}`;
+  if (inEnvFile !== undefined) {
+    if (!isContextName(inEnvFile.value)) {
+      throw new ComposeError(undefined, `${inEnvFile.file}: ${CONTEXT_VARIABLE} ${rule}`);
+    }
+    return { name: inEnvFile.value, place: inEnvFile.file };
+  }
+  const last = topValues(paths, files, scope, CONTEXT_KEY).at(-1);
+  if (last === undefined || last.tag === '!reset') {
+    return undefined;
+  }
+  const name = textAt(last) ?? '';
+  if (!isContextName(name)) {
+    throw new ComposeError(last.origin, rule);
+  }
+  return { name, place: `${last.origin.file}:${last.origin.line}` };
+}
+
+/** The values of a top-level key in all files, in their order. */
+function topValues(paths: readonly string[], files: Files, scope: Scope, key: string): readonly Tree[] {
+  return paths.flatMap((path) =>
+    files
+      .documents({ path })
+      .map(({ value }) => (value instanceof Map ? value.get(key) : undefined))
+      .filter((value) => value !== undefined)
+      .map((value) => expand(value, files.nameOf(path), scope, key)),
+  );
 }
 
 function normalName(text: string): string {

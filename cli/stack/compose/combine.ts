@@ -7,7 +7,7 @@ import type { Files, WantedFile } from './files.ts';
 import { FILE } from './forms/file.ts';
 import { merge } from './forms/form.ts';
 import { SERVICE } from './forms/service.ts';
-import { DATA_KEY } from './project.ts';
+import { CONTEXT_KEY, DATA_KEY } from './project.ts';
 import { checkDepth } from './tally.ts';
 import {
   entriesOf,
@@ -104,6 +104,10 @@ function include(files: Files, item: Tree, chain: readonly string[]): Tree | und
   const dataPaths = find(project, DATA_KEY);
   if (dataPaths !== undefined) {
     warn(dataPaths, 'ignored in an included file: list these paths in the file that includes it');
+  }
+  const context = find(project, CONTEXT_KEY);
+  if (context !== undefined) {
+    warn(context, 'ignored in an included file: name the context in the file that includes it');
   }
   const sections = entriesOf(project).filter(([key]) => key !== 'name' && !key.startsWith('x-'));
   return project && borrowed({ ...project, value: new Map(sections) }, item.origin);

@@ -60,6 +60,7 @@ export class Files {
   private readonly tally: Tally;
   private readonly texts = new Map<string, string>();
   private readonly parsed = new Map<string, readonly YamlValue[]>();
+  private readonly envFiles: { readonly name: string; readonly values: ReadonlyMap<string, string> }[] = [];
   private uses = 0;
 
   constructor(disk: Disk, cwd: string, tally: Tally) {
@@ -120,7 +121,14 @@ export class Files {
     for (const file of envFiles) {
       readEnvFile(this.text(file), values, outer, this.tally);
     }
+    this.envFiles.push({ name: envFiles.map(({ path }) => this.nameOf(path)).join(' or '), values });
     return (name) => outer(name) ?? values.get(name);
+  }
+
+  /** What the env files that were read so far give a variable, also if the shell sets it too. */
+  writtenVariable(variable: string): { readonly value: string; readonly file: string } | undefined {
+    const found = this.envFiles.find(({ values }) => values.has(variable));
+    return found && { value: found.values.get(variable) ?? '', file: found.name };
   }
 
   /** The `.env` of a folder, if it has one. */

@@ -1,13 +1,11 @@
 // Loads compose files into a project, as the Compose Specification says. It knows nothing of clusters: what a key means there
 // is decided later.
-import { resolve } from 'node:path';
-import { chooseFiles, chooseName, listIn, type Wishes } from './choose.ts';
+import { listIn } from './choose.ts';
 import { combine } from './combine.ts';
 import { completeProject, withoutUnused } from './complete.ts';
 import { ComposeError, type Place } from './errors.ts';
-import { type Disk, Files, LOCAL_DISK, STANDARD_INPUT } from './files.ts';
+import { type OpenOptions, type OpenProject, openProject } from './open.ts';
 import type { Project } from './project.ts';
-import { Tally } from './tally.ts';
 import {
   entriesOf,
   find,
@@ -20,21 +18,15 @@ import {
   textAt,
 } from './tree.ts';
 
-export interface LoadOptions extends Wishes {
-  /** Wins over COMPOSE_PROJECT_NAME, `name:` and the folder's name. It is taken as it is. */
-  readonly name?: string | undefined;
+export interface LoadOptions extends OpenOptions {
   /** Without any: COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Keys of services that the user has named. Their profiles are active too. */
   readonly services?: readonly string[];
-  /** Called only if a file is `-`. */
-  readonly stdin?: () => AsyncIterable<string | Buffer>;
-  readonly cwd?: string;
-  readonly disk?: Disk;
 }
 
 /** Paths are those of the project: `['services', 'web', 'ports', 0, 'mode']`. */
-export interface LoadedProject {
+export interface LoadedProject extends Pick<OpenProject, 'context'> {
   /** The services of the active profiles, and what they use. An optional dependency may name an inactive service. */
   readonly project: Project;
   /** The keys of the file's other services, whose profiles are not active. */
@@ -61,7 +53,7 @@ export interface ProjectOutline {
 
 /** @throws CliError */
 export async function loadProject(options: LoadOptions): Promise<LoadedProject> {
-  const { tree, files, scope, name } = await mergeFiles(options, { keepsVariables: false });
+  const { tree, files, scope, name, context } = await mergeFiles(options, { keepsVariables: false });
   const profiles = options.profiles?.length ? options.profiles : listIn(scope.variables('COMPOSE_PROFILES'));
   const implied = (options.services ?? [])
     .flatMap((key) => itemsOf(find(tree, 'services', key, 'profiles')))
@@ -73,6 +65,7 @@ export async function loadProject(options: LoadOptions): Promise<LoadedProject> 
       .map(([key]) => key)
       .filter((key) => !Object.hasOwn(declared.services, key)),
     directory: scope.directory,
+    context,
     warnings: scope.tally.warnings,
     locate(path) {
       const { file, line, key } = nearest(tree, path).origin;
@@ -93,8 +86,7 @@ export async function loadUninterpolated(
 }
 
 /** People stop a stack without the passwords that a deploy needs. So files that cannot be merged give a name, and no keys. */
-export async function outlineProject(options: LoadOptions): Promise<ProjectOutline> {
-  const { files, paths, scope, name } = await openFiles(options, { keepsVariables: false });
+export function outlineProject({ files, paths, scope, name }: OpenProject): ProjectOutline {
   try {
     const tree = combine(
       files,
@@ -114,25 +106,8 @@ export async function outlineProject(options: LoadOptions): Promise<ProjectOutli
   }
 }
 
-async function openFiles(options: LoadOptions, { keepsVariables }: Pick<Scope, 'keepsVariables'>) {
-  const cwd = resolve(options.cwd ?? '.');
-  const tally = new Tally();
-  const files = new Files(options.disk ?? LOCAL_DISK, cwd, tally);
-  const { paths, directory, variables } = chooseFiles(options, cwd, files, tally);
-  if (paths.includes(STANDARD_INPUT) && options.stdin !== undefined) {
-    await files.takeStandardInput(options.stdin());
-  }
-  const nameless = { directory, projectDirectory: directory, variables, keepsVariables, tally };
-  const name = options.name ?? chooseName(paths, files, nameless);
-  const scope: Scope = {
-    ...nameless,
-    variables: (key) => (key === 'COMPOSE_PROJECT_NAME' ? name : variables(key)),
-  };
-  return { files, paths, scope, name };
-}
-
 async function mergeFiles(options: LoadOptions, form: Pick<Scope, 'keepsVariables'>) {
-  const { files, paths, scope, name } = await openFiles(options, form);
+  const { files, paths, scope, name, context } = await openProject(options, form);
   const tree = combine(
     files,
     paths.map((path) => ({ path })),
@@ -144,5 +119,5 @@ async function mergeFiles(options: LoadOptions, form: Pick<Scope, 'keepsVariable
       `${files.nameOf(paths[0] ?? '')} is empty. A compose file needs "services:"`,
     );
   }
-  return { tree, files, scope, name };
+  return { tree, files, scope, name, context };
 }

@@ -9,6 +9,15 @@ export type Bytes = string;
 
 /** At the top of a file: the paths of the project that hold data. */
 export const DATA_KEY = 'x-skein-data';
+/** The top-level key that names the project's context. The variable in its env file goes before it. */
+export const CONTEXT_KEY = 'x-skein-context';
+export const CONTEXT_VARIABLE = 'SKEIN_CONTEXT';
+
+export interface ProjectContext {
+  readonly name: string;
+  /** Where it is written: `compose.yaml:3`, or `.env`. */
+  readonly place: string;
+}
 
 export interface Project {
   readonly name: string;
@@ -20,6 +29,7 @@ export interface Project {
   readonly models?: Named<Model>;
   /** To the loader it is an extension, so nothing has checked it. */
   readonly [DATA_KEY]?: unknown;
+  readonly [CONTEXT_KEY]?: unknown;
 }
 
 export interface Service {

@@ -13,6 +13,7 @@ import { isBuiltImage } from '../images.ts';
 import { type ClusterState, mountsOf, serviceName, volumeLabels, type WantedStack } from '../model.ts';
 import { withLasting } from '../plan/lasting.ts';
 import { namedServices } from '../plan/plan.ts';
+import { followProject } from '../project_context.ts';
 import { nothingFound } from '../read_cluster.ts';
 import { withDeployedFiles, withoutReplicaVolumes } from './one_off_spec.ts';
 import { selectedKeys } from './selection.ts';
@@ -66,6 +67,7 @@ async function fromFile(
 ): Promise<Blueprint> {
   const name = serviceName(cluster.stack, key);
   const loaded = await loadProject({ ...loadOptions(context, flags, cluster.stack), services: [key] });
+  followProject(context, loaded.context());
   const stored = cluster.services.find(({ Spec }) => Spec.Name === name);
   const goal = await goalOf(context, loaded, cluster, {
     keys: selectedKeys(loaded, [key], false),

@@ -1,15 +1,19 @@
 // Finds out which stack a command means, and which of its services. In a project's folder, the stack needs no name.
 import { shortName } from '../../../shared/api/stack_names.ts';
+import { once } from '../../../shared/once.ts';
 import type { Client } from '../../client/client.ts';
 import type { Service } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
+import { ContextStore } from '../../contexts/store.ts';
 import { CliError, UsageError } from '../../errors.ts';
 import { text, type Values } from '../../flags/flag.ts';
 import { ComposeError, NoComposeFile, suggestion } from '../compose/errors.ts';
 import { loadOptions, PROJECT_FLAGS } from '../compose/flags.ts';
 import type { ProjectOutline } from '../compose/load.ts';
+import type { OpenProject } from '../compose/open.ts';
 import { serviceName } from '../model.ts';
 import { otherOrigin, readOrigin } from '../origin.ts';
+import { followProject, isTyped } from '../project_context.ts';
 import { nothingFound, stackServices } from '../read_cluster.ts';
 import { readReleases } from '../releases.ts';
 
@@ -18,6 +22,7 @@ export const TARGET_FLAGS = {
   stack: text("Name of the stack (default: that of this folder's project)"),
 };
 type ProjectFlags = Values<typeof PROJECT_FLAGS>;
+const NO_FILES: ProjectFlags = { 'compose-file': [], 'env-file': [], 'project-directory': undefined };
 
 export interface Target {
   readonly stack: string;
@@ -29,12 +34,46 @@ export interface Target {
 export class UnknownTarget extends CliError {}
 
 /** @returns undefined if there is no compose file @throws ComposeError */
-export async function folderProject(context: Context, flags: ProjectFlags) {
-  // Most commands with a name need no parser of YAML.
-  const { outlineProject } = await import('../compose/load.ts');
-  return outlineProject(loadOptions(context, flags)).catch((error: unknown) =>
+async function openFolder(context: Context, flags: ProjectFlags): Promise<OpenProject | undefined> {
+  const { openProject } = await import('../compose/open.ts');
+  return openProject(loadOptions(context, flags)).catch((error: unknown) =>
     error instanceof NoComposeFile ? undefined : Promise.reject(error),
   );
+}
+
+async function outline(opened: OpenProject | undefined): Promise<ProjectOutline | undefined> {
+  // Most commands with a name need no check of the files.
+  return opened && (await import('../compose/load.ts')).outlineProject(opened);
+}
+
+/** @returns undefined if there is no compose file @throws ComposeError */
+export async function folderProject(context: Context, flags: ProjectFlags) {
+  return outline(await openFolder(context, flags));
+}
+
+/**
+ * For a command that names its stack, or needs none. It goes to the context of the folder's project too, so that
+ * `stack rm shop` and `stack rm` mean the same. Only a flag sends it elsewhere.
+ */
+export async function enterFolder(
+  context: Context,
+  flags: ProjectFlags = NO_FILES,
+  open = () => openFolder(context, flags),
+): Promise<void> {
+  if (isTyped(context.api.endpoint)) {
+    return;
+  }
+  try {
+    followProject(context, (await open())?.context());
+  } catch (error) {
+    if (!(error instanceof ComposeError)) {
+      throw error;
+    }
+    // A mistake in some file must not keep a command from a stack that it names, unless it may hide a context.
+    if (new ContextStore(context.env).names().length > 0) {
+      throw new CliError(`${error.message}\nThis project may name a context. Mend it, or add --context`);
+    }
+  }
 }
 
 /** What a command does if the folder names a stack that was deployed from elsewhere. Many folders are named `app`. */
@@ -47,9 +86,12 @@ export async function stackName(
   care: Care = 'none',
 ): Promise<string> {
   if (given !== undefined) {
+    await enterFolder(context, flags);
     return given;
   }
-  const project = await folderProject(context, flags);
+  const opened = await openFolder(context, flags);
+  followProject(context, opened?.context());
+  const project = await outline(opened);
   if (project === undefined) {
     throw new UsageError('name the stack, or run the command in the folder of its compose file');
   }
@@ -91,19 +133,24 @@ export async function findTarget(
   if (flags.stack !== undefined || word === undefined) {
     return { stack: await stackName(context, flags, flags.stack, care), words: args };
   }
+  const open = once(() => openFolder(context, flags));
+  await enterFolder(context, flags, open);
   const isStack = (await stackServices(context.api, word)).length > 0;
   // A mistake in some file must not keep a command from a stack that it names.
   const project =
     isStack && first === 'stack'
       ? undefined
-      : await folderProject(context, flags).catch((error: unknown) =>
-          isStack && error instanceof ComposeError ? undefined : Promise.reject(error),
-        );
+      : await open()
+          .then(outline)
+          .catch((error: unknown) =>
+            isStack && error instanceof ComposeError ? undefined : Promise.reject(error),
+          );
   if (project === undefined) {
     return { stack: word, words };
   }
   const deployed = await stackServices(context.api, project.name);
   if (serviceAmong(deployed, project.name, word) !== undefined || project.keys.includes(word)) {
+    followProject(context, (await open())?.context());
     return { stack: await checkedName(context, project, care), words: args };
   }
   if (!isStack && word !== project.name) {

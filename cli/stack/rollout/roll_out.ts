@@ -3,6 +3,7 @@ import { isGood, RELEASE_FOLDER_LABEL } from '../../../shared/api/stack_history.
 import type { SubmittedJson } from '../../../shared/api/stacks.ts';
 import type { DataList } from '../../client/cluster_data.ts';
 import type { Context, Output } from '../../context.ts';
+import { clusterLines, clusterName } from '../../contexts/cluster_name.ts';
 import { tellAddresses } from '../../domain/addresses.ts';
 import { CliError, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
@@ -161,10 +162,11 @@ export async function checkedPlan(
 async function present(context: Context, plan: Plan, flags: RolloutFlags): Promise<void> {
   const { stdin, stdout, stderr } = context;
   const asks = stdin.isTTY && stderr.isTTY && !flags.yes && !flags['dry-run'] && !changesNothing(plan);
+  const cluster = await clusterName(context.api);
   if (flags.format === 'json') {
-    print(stdout, [JSON.stringify(planJson(plan))]);
+    print(stdout, [JSON.stringify({ ...planJson(plan), Cluster: cluster })]);
   } else if (!flags.quiet || asks || flags['dry-run']) {
-    print(stdout, planLines(plan, widthOf(stdout)));
+    print(stdout, [...clusterLines(cluster), ...planLines(plan, widthOf(stdout))]);
   }
   print(stderr, remarkLines(plan, widthOf(stderr)));
   if (plan.problems.length > 0) {

@@ -262,6 +262,7 @@ export const PROJECT_VERDICTS: Table<Compose.Project> = {
     template_driver: YES,
   }),
   models: NO_MODELS,
+  'x-skein-context': honoured('the [context](contexts.md#a-project-names-its-context) of the project'),
   'x-skein-data': honoured('paths of the project that [hold data](stacks.md#uploads-and-other-data)'),
 };
 

@@ -1,6 +1,6 @@
 // A form says all about one kind of value: what a file may write, its long form, how two files merge it, and its defaults.
 // This file makes forms of mappings and lists from the forms of their parts.
-import { DATA_KEY } from '../project.ts';
+import { CONTEXT_KEY, DATA_KEY } from '../project.ts';
 import {
   entriesOf,
   find,
@@ -153,6 +153,10 @@ export function record(fields: Readonly<Record<string, Form>>, options: RecordOp
       const misplaced = options.keepsExtensions ? undefined : find(tree, DATA_KEY);
       if (misplaced !== undefined) {
         refuse(misplaced, `belongs at the top of the file, as a list of paths: ${DATA_KEY}: [./uploads]`);
+      }
+      const context = options.keepsExtensions ? undefined : find(tree, CONTEXT_KEY);
+      if (context !== undefined) {
+        refuse(context, 'belongs at the top of the file, because a stack runs on one cluster');
       }
       return withEntries(
         tree,
