@@ -32,9 +32,11 @@ export async function createApiBackend(
   const { balancer, describe } = parts;
   const { root, insecureRegistries, defaultRegistry, registryMirrors } = options;
   const { missingParts, ...summary } = await readHostSummary({ clock, host, network }, options);
+  const sshProblem = () => parts.sshKeys.problem();
   return {
     node,
     accessBook: parts.accessBook,
+    sshProblem,
     images,
     volumes,
     userNetworks,
@@ -89,7 +91,7 @@ export async function createApiBackend(
       const dockerSettings = () =>
         compareWithDocker(settingsPath('docker', process.env), [...options.given, ...proxies]);
       return new Doctor(
-        { clock, node, images, missingParts, dockerSettings },
+        { clock, node, images, missingParts, dockerSettings, sshProblem },
         { root, apiCertificate: options.tls?.cert },
       );
     },

@@ -77,6 +77,7 @@ export class Daemon implements Startable {
         host,
         socketPath: socket.path,
         acceptChannel: (stream, manager) => api.accept(stream, manager),
+        acceptGrant: (stream, verdict) => api.acceptGrant(stream, verdict),
       },
       options,
     );

@@ -3,6 +3,7 @@ import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage } from '../shared/errors.ts';
 import { createLogger } from '../shared/log.ts';
+import { addAccount } from './access/account.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Daemon } from './daemon.ts';
 import { readInvocation } from './flags/invocation.ts';
@@ -74,6 +75,9 @@ async function main(): Promise<void> {
       process.stdout.write(
         `configuration OK${invocation.hasFile ? '' : ` (there is no ${invocation.path})`}\n`,
       );
+      return;
+    case 'add-ssh-account':
+      await addAccount();
       return;
     case 'run':
       await run(invocation.options);

@@ -51,6 +51,10 @@ import { Backups } from './backup/backups.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
 import { AccessBook } from './access/access_book.ts';
+import type { GrantSocketDependencies } from './access/grant_socket.ts';
+import { createSshAccess } from './access/ssh_access.ts';
+import type { SshKeys } from './access/ssh_keys.ts';
+import { etcFolder } from './flags/settings_file.ts';
 import { copyClusterEvents } from './node/cluster_events.ts';
 import { connectLocalManager, withFollowers } from './node/local_manager.ts';
 import { ManagerProcess } from './node/manager_process.ts';
@@ -80,11 +84,14 @@ export interface PartsDependencies {
   readonly socketPath: string;
   /** Serves a client of that manager, which reaches this node through the agent's session. */
   readonly acceptChannel: AgentParts['acceptChannel'];
+  /** Serves the user of a grant, who has come by ssh. */
+  readonly acceptGrant: GrantSocketDependencies['serve'];
 }
 
 export interface DaemonParts {
   readonly events: EventBus;
   readonly accessBook: AccessBook;
+  readonly sshKeys: SshKeys;
   readonly images: LocalImageStore;
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
@@ -273,6 +280,16 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     { clock, random, log: log.child({ part: 'backup' }), node, runtime, volumes, marks, images },
     options,
   );
+  const { grantSocket, sshKeys } = createSshAccess(
+    {
+      clock,
+      log: log.child({ part: 'access' }),
+      book: accessBook,
+      requireManager: () => node.control(),
+      serve: dependencies.acceptGrant,
+    },
+    { execRoot, etc: etcFolder(process.env) },
+  );
   return {
     events,
     images,
@@ -289,6 +306,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     taskContainers,
     node,
     accessBook,
+    sshKeys,
     directChannels,
     sampler,
     unsentStates,
@@ -315,8 +333,17 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       proxy,
       node,
       backups,
+      startOnly(() =>
+        accessBook.catchUp(() => accessBook.standing === 'known' || !node.status().controlAvailable),
+      ),
     ],
-    afterApi: [layerRepair(images, log), diskKeeper, startOnly(async () => claims.settle())],
+    afterApi: [
+      grantSocket,
+      sshKeys,
+      layerRepair(images, log),
+      diskKeeper,
+      startOnly(async () => claims.settle()),
+    ],
   };
 }
 
@@ -431,6 +458,7 @@ function createNode(
       },
       describe: () => describe(''),
       endRemains: () => endRemains(agentParts, { root }),
+      onNoManager: () => accessBook.clear(),
       createManager: (listeners) =>
         new ManagerProcess(
           { clock, log, takeDirect: (ticket, socket) => directChannels.take(ticket, socket) },

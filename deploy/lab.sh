@@ -50,6 +50,7 @@ usage: deploy/lab.sh COMMAND
     ufw, firewalld       Debian's program guards it. `exec` there finds ufw or firewall-cmd
     forward-reject       its FORWARD chain of iptables ends in REJECT
     nftables             a table of nftables rejects what it forwards
+    sshd [yes|no]        Debian's sshd, with PAM or without, and the account of grants
 
 Options for every skeind of the lab go into SKEIN_LAB_FLAGS, e.g. SKEIN_LAB_FLAGS='--log-level debug'. SKEIN_LAB_PROGRAM
 starts the skeind of another build, in `up` and `start`.
@@ -63,6 +64,8 @@ die() { printf 'lab: %s\n' "$*" >&2; exit 1; }
 . "$here/deploy/lab-shapes.sh"
 # shellcheck source=deploy/lab-firewalls.sh
 . "$here/deploy/lab-firewalls.sh"
+# shellcheck source=deploy/lab-sshd.sh
+. "$here/deploy/lab-sshd.sh"
 number_of() { [[ $1 =~ ^h([1-9][0-9]*)$ ]] && [ "${BASH_REMATCH[1]}" -lt 250 ] || die "no such host: $1 (hosts are h1, h2, …)"; printf '%s' "${BASH_REMATCH[1]}"; }
 # `move` writes the new address of a host into a file.
 address_of() {

@@ -27,8 +27,8 @@ import type { MethodTable } from '../shared/rpc/method.ts';
 import { RpcServer } from '../shared/rpc/server.ts';
 import type { AccessService } from '../shared/protocol/access.ts';
 import { accessFeedMethods, accessMethods } from '../shared/wire/methods/access.ts';
-import { AccessFeed } from './access/feed.ts';
 import { requireMethodRole } from './access/method_roles.ts';
+import { LastingFeed } from './access/lasting_feed.ts';
 import { AccessCalls } from './access/service.ts';
 import { alertMethods } from '../shared/wire/methods/alerts.ts';
 import { backupMethods } from '../shared/wire/methods/backup.ts';
@@ -232,7 +232,7 @@ export class RunningManager {
       memory: outageFile(config.directory),
     });
     const access = atLeader<AccessService>(accessMethods, new AccessCalls({ store, raft, random }));
-    this.local.serve(accessFeedMethods, new AccessFeed({ store }));
+    this.local.serve(accessFeedMethods, new LastingFeed({ store, raft, log }, config));
     for (const server of [this.cluster, this.local]) {
       server.serve(accessMethods, access);
       server.serve(alertMethods, alerts);

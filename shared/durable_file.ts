@@ -14,13 +14,16 @@ export function unfinishedName(path: string): string {
  * Writes a file beside the old one, syncs it and renames it. It also syncs the directory, because the new name may be lost
  * otherwise (fsync(2)). Writers of the same path must take turns.
  */
-export async function writeDurably(path: string, content: string | Uint8Array): Promise<void> {
+export async function writeDurably(path: string, content: string | Uint8Array, mode?: number): Promise<void> {
   const next = unfinishedName(path);
   const create = () => open(next, 'wx', FILE_MODE);
   // An interrupted write may have left a file with another mode.
   const file = await create().catch(() => rm(next, { force: true }).then(create));
   try {
     await file.writeFile(content);
+    if (mode !== undefined) {
+      await file.chmod(mode);
+    }
     await file.sync();
   } finally {
     await file.close();

@@ -42,6 +42,7 @@ const LONGER = files([
 );
 /** These mostly wait and make no load. So two run at a time, each on a lab of its own. */
 const PAIRED = files([
+  'access',
   'attachable',
   'autolock',
   'backup',

@@ -6,8 +6,11 @@ import type { FastifyInstance } from 'fastify';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
+import type { Grant } from '../../shared/model/access.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
+import type { Refusal } from '../access/grant_socket.ts';
 import { readTextFile } from '../flags/text_file.ts';
+import { markGrant } from './access/caller.ts';
 import { type ApiDependencies, type AppOptions, buildApi, type TlsMaterial } from './app.ts';
 import { markChannel } from './client_name.ts';
 
@@ -32,6 +35,8 @@ export class ApiServer implements Startable {
   private apps: FastifyInstance[] = [];
   /** Has no listener. It serves clients that reach this node through a manager. */
   private forChannels: FastifyInstance | undefined;
+  /** That of the first unix socket. */
+  private forGrants: FastifyInstance | undefined;
 
   constructor(dependencies: ApiServerDependencies, options: ApiServerOptions) {
     this.dependencies = dependencies;
@@ -40,11 +45,13 @@ export class ApiServer implements Startable {
 
   async start(): Promise<void> {
     for (const descriptor of this.options.sockets) {
-      const { server } = await this.build({ forwards: true });
+      const app = await this.build({ forwards: true });
+      const { server } = app;
       await new Promise<void>((resolve, reject) => {
         server.once('error', reject);
         server.listen({ fd: descriptor }, resolve);
       });
+      this.forGrants ??= app;
     }
     this.forChannels = await this.build({ serves: isContainerPath });
     for (const host of this.options.hosts) {
@@ -62,6 +69,16 @@ export class ApiServer implements Startable {
     this.dependencies.log.debug({ manager: manager.nodeId }, 'a client of a manager connects');
     markChannel(stream, manager.nodeId);
     this.forChannels.server.emit('connection', stream);
+  }
+
+  /** Serves the user of a grant, who has come by ssh. */
+  acceptGrant(stream: Duplex, verdict: Grant | Refusal): void {
+    if (this.forGrants === undefined) {
+      stream.destroy();
+      return;
+    }
+    markGrant(stream, verdict);
+    this.forGrants.server.emit('connection', stream);
   }
 
   /** New connections to `tcp://` hosts get the certificates that the files have now. @throws if one is unusable */

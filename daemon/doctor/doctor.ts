@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
+import { grantsAmong } from '../../shared/model/access.ts';
 import type { Node } from '../../shared/model/node.ts';
 import type { Release } from '../../shared/model/stack.ts';
 import type { ControlService } from '../../shared/protocol/control.ts';
@@ -67,7 +68,7 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks, data, backups, domains, releases, alerts] = await Promise.all([
+      const [nodes, listed, tasks, data, backups, domains, releases, alerts, access] = await Promise.all([
         allNodes(control, {}, context, (one) => one),
         allServices(control, { filters: {}, status: false }, context, (one) => one),
         allTasks(control, {}, context),
@@ -76,6 +77,7 @@ export class Doctor {
         node.overview().listDomains(context),
         recentReleases(control, context).catch(ignoreEarlierLeader),
         node.alerts().getStatus(context).catch(ignoreEarlierLeader),
+        node.access().list(context).catch(ignoreEarlierLeader),
       ]);
       return {
         nodes,
@@ -86,6 +88,7 @@ export class Doctor {
         domains,
         releases,
         channels: alerts?.channels,
+        grants: grantsAmong(access?.records ?? []),
       };
     });
   }

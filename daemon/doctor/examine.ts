@@ -28,11 +28,20 @@ export interface ExamineDependencies {
   readonly clock: Clock;
   readonly node: Pick<
     SwarmNode,
-    'status' | 'standing' | 'checkNetworks' | 'control' | 'openChannel' | 'backup' | 'overview' | 'alerts'
+    | 'status'
+    | 'standing'
+    | 'checkNetworks'
+    | 'control'
+    | 'openChannel'
+    | 'backup'
+    | 'overview'
+    | 'alerts'
+    | 'access'
   >;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];
   readonly dockerSettings: () => Promise<DockerSettings>;
+  readonly sshProblem: () => Promise<NodeFacts['sshProblem']>;
 }
 
 export interface ExamineOptions {
@@ -42,7 +51,7 @@ export interface ExamineOptions {
 }
 
 export async function examine(
-  { clock, node, images, missingParts, dockerSettings }: ExamineDependencies,
+  { clock, node, images, missingParts, dockerSettings, sshProblem }: ExamineDependencies,
   { root, apiCertificate }: ExamineOptions,
   wantedImages: readonly string[],
   skipsLinks: boolean,
@@ -85,6 +94,7 @@ export async function examine(
       .slice(0, MAX_FACTS)
       .flatMap((image, index) => (images.find(image) === undefined ? [index] : [])),
     dockerSettings: await dockerSettings(),
+    sshProblem: await sshProblem(),
     endedAt: clock.now(),
   };
 }

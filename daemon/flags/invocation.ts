@@ -9,6 +9,7 @@ import { badSettings, readSettings, type Setting, settingsPath } from './setting
 export type Invocation =
   | { readonly kind: 'run'; readonly options: DaemonOptions }
   | { readonly kind: 'validate'; readonly path: string; readonly hasFile: boolean }
+  | { readonly kind: 'add-ssh-account' }
   | { readonly kind: 'help' }
   | { readonly kind: 'version' };
 
@@ -24,6 +25,9 @@ export async function readInvocation(argv: readonly string[], env: NodeJS.Proces
   const flags = parseFlags(argv);
   if (flags.help || flags.version) {
     return { kind: flags.help ? 'help' : 'version' };
+  }
+  if (flags['add-ssh-account']) {
+    return { kind: 'add-ssh-account' };
   }
   const path = flags['config-file'] ?? settingsPath('skein', env);
   const hasFile =

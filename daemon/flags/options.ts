@@ -60,6 +60,7 @@ The daemon of skein: a worker and the API on every node, and a manager where the
 Options:
       --config-file FILE       Settings with dockerd's keys; flags win (default /etc/skein/daemon.json)
       --validate               Check the settings and the flags, and end
+      --add-ssh-account        Make the account skein, to which the keys of grants log in, and end
       --root DIR               State (default ${DEFAULT_ROOT})
       --data-root DIR          The same as --root
       --exec-root DIR          Run-time files (default ${DEFAULT_EXEC_ROOT})
@@ -100,7 +101,7 @@ ${IMAGE_USAGE}
 Environment:
   HTTP_PROXY, HTTPS_PROXY, NO_PROXY
                                How registries are reached, as for dockerd
-  SKEIN_ETC                    Folder with skein/daemon.json and docker/daemon.json (default /etc)
+  SKEIN_ETC                    Folder with skein/daemon.json, docker/daemon.json and passwd (default /etc)
 
 Examples:
   skeind
@@ -145,6 +146,7 @@ export function readOptions(values: FlagValues): DaemonOptions {
 export const FLAGS = {
   'config-file': { type: 'string' },
   validate: { type: 'boolean' },
+  'add-ssh-account': { type: 'boolean' },
   root: { type: 'string' },
   'data-root': { type: 'string' },
   'exec-root': { type: 'string' },

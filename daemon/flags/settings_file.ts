@@ -16,8 +16,12 @@ export interface Setting {
 }
 
 /** Labs and tests set `SKEIN_ETC`, so that the files of their machine do not reach them. */
+export function etcFolder(env: NodeJS.ProcessEnv): string {
+  return env['SKEIN_ETC'] || '/etc';
+}
+
 export function settingsPath(program: 'skein' | 'docker', env: NodeJS.ProcessEnv): string {
-  return join(env['SKEIN_ETC'] || '/etc', program, 'daemon.json');
+  return join(etcFolder(env), program, 'daemon.json');
 }
 
 export function badSettings(

@@ -56,6 +56,8 @@ export interface ManagerSupervisorDependencies {
   readonly log: Logger;
   readonly createManager: (events: ManagerEvents) => ManagerHandle;
   readonly connectLocal: (socket: string) => LocalManager;
+  /** Called when it is certain that this node is no manager. */
+  readonly onNoManager?: () => void;
 }
 
 export interface ManagerSupervisorOptions {
@@ -164,6 +166,7 @@ export class ManagerSupervisor {
 
   /** Removes raft's state, because this node is no longer a member. Call it after `stop`. */
   async forget(): Promise<void> {
+    this.dependencies.onNoManager?.();
     await rm(this.options.directory, { recursive: true, force: true });
   }
 

@@ -108,6 +108,7 @@ export class SwarmNode implements NodeBackend, Startable {
     await removeBackupFiles(this.options.root);
     const state = await this.file.load();
     if (state === undefined) {
+      this.dependencies.onNoManager?.();
       return;
     }
     if (await this.lock.load()) {

@@ -7,7 +7,10 @@ import type { AccessState } from '../../shared/protocol/access.ts';
 import type { ReadView } from '../store/api.ts';
 
 export function accessState(view: ReadView): AccessState {
-  return { records: [...view.all('access')], upgradeProblem: accessUpgradeProblem(view) ?? '' };
+  // A manager that has not described itself is joining. Raft admits none of an earlier release while there are grants.
+  const described = view.managers().filter(({ description }) => description !== undefined);
+  const upgradeProblem = managerUpgradeProblem(described, 'access', 'a grant') ?? '';
+  return { records: [...view.all('access')], upgradeProblem };
 }
 
 export function accessUpgradeProblem(view: ReadView): string | undefined {

@@ -3,6 +3,7 @@ import type { DomainList } from '../../shared/api/domain_list.ts';
 import { inSlices, mapped } from '../../shared/async/slices.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
+import { grantsAmong } from '../../shared/model/access.ts';
 import type { Finding } from '../../shared/doctor/finding.ts';
 import type { DataCopy } from '../../shared/protocol/data.ts';
 import { withAdvice } from '../advice/advised_copies.ts';
@@ -47,6 +48,7 @@ export async function clusterFindings(
     domains: oneDomainEach(domains),
     releases: allReleases(view),
     channels: channelViews(view),
+    grants: grantsAmong(view.all('access')),
   };
   return { findings: checkCluster(cluster, store.now()), copies };
 }

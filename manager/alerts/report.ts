@@ -38,6 +38,7 @@ const TROUBLES: Readonly<Record<Check, string>> = {
   kernel: 'lacks a part of the kernel',
   alerts: 'takes no alerts',
   images: 'lacks images',
+  access: 'has trouble with a grant',
   settings: 'has wrong settings',
 };
 const ORDER = Object.keys(TROUBLES);

@@ -13,6 +13,22 @@ export function grantEnded(name: string): SkeinError {
   );
 }
 
+export function grantsUnknown(): SkeinError {
+  return new SkeinError(
+    'unavailable',
+    'grants-unknown',
+    'this node knows no grants now, because it is no manager, is locked, or has just started: use another manager, or try again',
+  );
+}
+
+export function tooManyConnections(name: string, most: number): SkeinError {
+  return new SkeinError(
+    'exhausted',
+    'too-many-connections',
+    `grant ${name} has ${most} connections to this manager, which is the most: end some of its commands`,
+  );
+}
+
 /** @param what such as "removing a node" */
 export function needsRole({ name, role }: GrantSpec, least: Role, what: string): SkeinError {
   return new SkeinError('denied', 'needs-role', `${what} needs the role ${least}, and ${name} has ${role}`);

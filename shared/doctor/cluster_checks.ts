@@ -12,6 +12,8 @@ import type { DataCopy } from '../protocol/data.ts';
 import { absence } from '../task_volumes.ts';
 import { shellWord } from '../text.ts';
 import type { ChannelView } from '../protocol/alerts.ts';
+import type { Grant } from '../model/access.ts';
+import { checkGrants } from './access_checks.ts';
 import { checkChannels } from './alert_checks.ts';
 import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
@@ -41,6 +43,7 @@ export interface ClusterState {
   readonly releases?: readonly Release[] | undefined;
   /** Absent under a leader of an earlier release. */
   readonly channels?: readonly ChannelView[] | undefined;
+  readonly grants?: readonly Grant[];
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -61,6 +64,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkStacks(cluster.releases ?? []),
     ...checkFailedUpdates(cluster.services, cluster.releases ?? []),
     ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, now)),
+    ...checkGrants(cluster.grants ?? [], now),
   ];
 }
 

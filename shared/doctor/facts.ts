@@ -9,6 +9,11 @@ export const MAX_FACTS = 200;
 const MAX_FACT_LENGTH = 400;
 const CERTIFICATE_KINDS = ['node', 'root', 'api'] as const;
 
+const SSH_PROBLEMS = ['no-account', 'foreign-account', 'cannot-write', 'cannot-run'] as const;
+
+/** Why the keys of grants cannot log in on a manager. */
+export type SshProblem = (typeof SSH_PROBLEMS)[number];
+
 export interface CertificateLife {
   readonly kind: (typeof CERTIFICATE_KINDS)[number];
   readonly notBefore: number;
@@ -54,6 +59,7 @@ export interface NodeFacts {
   /** Positions in the list of images that the node was asked about. */
   readonly missingImages: readonly number[];
   readonly dockerSettings?: DockerSettings;
+  readonly sshProblem?: SshProblem | undefined;
 }
 
 /** @throws SkeinError `bad-field` */
@@ -95,6 +101,7 @@ export function readNodeFacts(json: unknown): NodeFacts {
     ...(fields.has('dockerSettings') && {
       dockerSettings: { unset: keys('unset'), unknown: keys('unknown') },
     }),
+    sshProblem: SSH_PROBLEMS.find((one) => one === fields.string('sshProblem')),
     missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
   };
 }

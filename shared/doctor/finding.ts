@@ -7,6 +7,7 @@ export const SEVERITIES = ['critical', 'warning', 'note'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
 export type Check =
+  | 'access'
   | 'alerts'
   | 'backups'
   | 'certificates'

@@ -1,5 +1,6 @@
 // Judges the facts of one node: disk, kernel, certificates and networks. Pure.
 import { bytesText } from '../formats/amount_text.ts';
+import { checkSsh } from './access_checks.ts';
 import type { HostPart } from './host_parts.ts';
 import type { CertificateLife, NodeFacts } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, SET_CLOCK, type Severity, spanText } from './finding.ts';
@@ -60,6 +61,7 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
   return [
     ...checkDisk(facts),
     ...checkSettings(facts),
+    ...checkSsh(facts.sshProblem),
     ...facts.missingParts.map((part): Local => {
       const [severity, problem, command] = PARTS[part];
       return { severity, check: 'kernel', aspect: part, problem, command };

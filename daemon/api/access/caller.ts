@@ -2,12 +2,13 @@
 // `docker`, or has a certificate of the API.
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { grantEnded, needsRole } from '../../../shared/access/errors.ts';
-import { AS_HEADER } from '../../../shared/api/access.ts';
+import { grantEnded, grantsUnknown, needsRole } from '../../../shared/access/errors.ts';
+import { AS_HEADER, GRANT_NAME } from '../../../shared/api/access.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { type Allowance, type Grant, hasEnded } from '../../../shared/model/access.ts';
+import type { Allowance, Grant } from '../../../shared/model/access.ts';
 import type { Peer } from '../../../shared/protocol/peer.ts';
 import type { AccessBook } from '../../access/access_book.ts';
+import type { Refusal } from '../../access/grant_socket.ts';
 
 export interface Caller {
   readonly grant: Grant;
@@ -18,9 +19,15 @@ export interface Caller {
 const CONNECTION_GRANT = Symbol('grant');
 const CALLER = Symbol('caller');
 
-/** All requests on this stream come with that grant. */
-export function markGrant(stream: Duplex, grant: Grant): void {
+/** All requests on this stream come with that grant, or get that refusal. */
+export function markGrant(stream: Duplex, grant: Grant | Refusal): void {
   Reflect.set(stream, CONNECTION_GRANT, grant);
+}
+
+/** The grant whose key has opened the request's connection, also if it is refused. */
+export function keyHolderOf({ socket }: IncomingMessage): string | undefined {
+  const connected: Grant | Refusal | undefined = Reflect.get(socket, CONNECTION_GRANT);
+  return connected && ('error' in connected ? connected.name : connected.spec.name);
 }
 
 /**
@@ -28,13 +35,20 @@ export function markGrant(stream: Duplex, grant: Grant): void {
  * @throws SkeinError `grant-ended`, `needs-role`, `roles-need-upgrade`
  */
 export function identify(request: IncomingMessage, book: AccessBook): void {
-  const connected: Grant | undefined = Reflect.get(request.socket, CONNECTION_GRANT);
+  const connected: Grant | Refusal | undefined = Reflect.get(request.socket, CONNECTION_GRANT);
+  if (connected !== undefined && 'error' in connected) {
+    throw connected.error;
+  }
   const own = connected && living(book, connected.spec.name, connected.id);
   const asked = request.headers[AS_HEADER];
   if (asked !== undefined && own !== undefined && own.spec.role !== 'admin') {
     throw needsRole(own.spec, 'admin', 'acting as another grant');
   }
   const grant = asked === undefined ? own : living(book, String(asked));
+  book.connections.note(
+    request.socket,
+    [own, grant].filter((one) => one !== undefined),
+  );
   if (grant === undefined) {
     return;
   }
@@ -62,9 +76,9 @@ export function peerOf(request: IncomingMessage): Peer {
 }
 
 function living(book: AccessBook, name: string, id?: string): Grant {
-  const grant = book.grants.get(name);
-  if (grant === undefined || (id ?? grant.id) !== grant.id || hasEnded(grant.spec, book.now())) {
-    throw grantEnded(name);
+  const grant = book.living(name, id);
+  if (grant === undefined) {
+    throw book.standing === 'known' ? grantEnded(GRANT_NAME.test(name) ? name : '') : grantsUnknown();
   }
   return grant;
 }

@@ -9,6 +9,8 @@ import {
   ROLES,
   type WarningsJson,
 } from '../../../shared/api/access.ts';
+import { SSH_PROBLEM_TEXTS } from '../../../shared/doctor/access_checks.ts';
+import type { SshProblem } from '../../../shared/doctor/facts.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { naturalOrder } from '../../../shared/formats/units.ts';
 import {
@@ -30,9 +32,11 @@ import { callerOf } from './caller.ts';
 
 export interface AccessBackend extends ClusterBackend {
   readonly accessBook: AccessBook;
+  /** Why the keys of grants cannot log in on this node. */
+  sshProblem(): Promise<SshProblem | undefined>;
 }
 
-export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessBackend): void {
+export function accessRoutes(app: FastifyInstance, { node, accessBook, sshProblem }: AccessBackend): void {
   const ask = <T>(reply: FastifyReply, call: (access: AccessService, context: CallContext) => Promise<T>) => {
     const context = callContext(reply);
     return call(node.access(), context).catch(nameOldLeader('`skein access`', node.control(), context));
@@ -78,12 +82,17 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
     };
     const managers = await listManagers(reply);
     await ask(reply, (access, context) => access.addGrant(spec, context));
+    await accessBook.catchUp(() => accessBook.grants.has(spec.name));
+    const problem = await sshProblem();
     return reply.code(201).send({
       Name: spec.name,
       Role: spec.role,
       ...writeEnd(spec),
       Managers: managers.map(({ managerStatus }) => managerStatus?.address.replace(/:\d+$/, '') ?? ''),
-      Warnings: [],
+      Warnings:
+        problem === undefined
+          ? []
+          : [`grants cannot log in on this manager. ${SSH_PROBLEM_TEXTS[problem].join(' Run as root: ')}`],
     } satisfies AddedGrantJson);
   });
 
@@ -91,6 +100,7 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook }: AccessB
     const ref = parameter(request, 'name');
     const managers = await listManagers(reply);
     await ask(reply, (access, context) => access.removeGrant({ ref }, context));
+    await accessBook.catchUp(() => !accessBook.grants.has(ref));
     const cutOff = managers.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
     return {
       Warnings: cutOff.map(

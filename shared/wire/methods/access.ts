@@ -23,7 +23,7 @@ const TIMEOUT_MS = 20_000;
 
 const grantSpec = bytesCodec(messages.message('GrantSpec'), encodeGrantSpec, decodeGrantSpec);
 const allowance = bytesCodec(messages.message('Allowance'), (one: Allowance) => one, decodeAllowance);
-const accessState = bytesCodec(
+export const accessStateCodec = bytesCodec(
   messages.message('AccessState'),
   ({ records, upgradeProblem }: AccessState) => ({ records: records.map(encodeAccess), upgradeProblem }),
   ({ records, upgradeProblem }): AccessState => ({ records: records.map(decodeAccess), upgradeProblem }),
@@ -51,7 +51,7 @@ const intent = bytesCodec(
 const calls = unaryMethods('Access', ['manager', 'local'], TIMEOUT_MS);
 
 export const accessMethods: MethodTable<AccessService> = {
-  list: calls.readWithoutRequest('List', accessState),
+  list: calls.readWithoutRequest('List', accessStateCodec),
   addGrant: calls.unary('AddGrant', grantSpec, emptyResponse),
   removeGrant: calls.unary('RemoveGrant', reference, emptyResponse),
   allow: calls.unary('Allow', allowance, emptyResponse),
@@ -60,5 +60,5 @@ export const accessMethods: MethodTable<AccessService> = {
 };
 
 export const accessFeedMethods: MethodTable<AccessFeedService> = {
-  watch: streamMethods('AccessFeed', ['local']).serverStreamWithoutRequest('Watch', accessState),
+  watch: streamMethods('AccessFeed', ['local']).serverStreamWithoutRequest('Watch', accessStateCodec),
 };

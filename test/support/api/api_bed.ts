@@ -341,6 +341,7 @@ function backendOf(
   return {
     node: simulated,
     accessBook: new AccessBook({ clock: systemClock, log: silentLogger }),
+    sshProblem: async () => undefined,
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,
