@@ -38,7 +38,7 @@ export interface ProxyPlan {
   /** Without routes no proxy runs, and the ports are free. */
   readonly routes: readonly ProxyRoute[];
   readonly certificates: readonly ProxyCertificate[];
-  /** Of the ACME account's key. Empty: challenges are requests like any other. */
+  /** Of the ACME account's key. Empty: all challenges go to the applications. */
   readonly thumbprint: string;
   /** The challenges that the proxy answers. Others go to the applications. Absent under a leader of 1.1.0: it answers all. */
   readonly tokens?: readonly string[];

@@ -45,8 +45,8 @@ export class CommandSocket {
   async order(command: string, success = /^$/): Promise<string> {
     const answer = await this.ask(command);
     if (!success.test(answer)) {
-      // Later lines may hold a key.
-      throw proxyFailed(`refused "${command.split('\n', 1)[0]}": ${reasonOf(answer)}`);
+      // Later words may hold a key, or the digest of a password.
+      throw proxyFailed(`refused "${command.split(/\s/, 3).join(' ')}": ${reasonOf(answer)}`);
     }
     return answer;
   }

@@ -1,57 +1,56 @@
-// The text of HAProxy's files. Paths are relative to the proxy's directory, in which HAProxy runs.
+// The text of HAProxy's files: the settings, the order of the rules in `rules/`, and the backends.
 import { once } from '../../shared/once.ts';
-import { digest, type Wanted } from './wanted.ts';
-
-export const FILE = {
-  config: 'haproxy.cfg',
-  pid: 'haproxy.pid',
-  masterSocket: 'master.sock',
-  workerSocket: 'worker.sock',
-  routes: 'routes.map',
-  owners: 'owners.map',
-  acme: 'acme.map',
-  certificates: 'certificates.list',
-  /** Has the path of the network namespace. */
-  sandbox: 'sandbox',
-  /** The root directory of the workers. */
-  jail: 'jail',
-} as const;
+import { backendName, type Entries, FILE, MAP, type MapFile } from './names.ts';
+import {
+  DROP_ODD_HEADERS,
+  HEADERS_MAX_BYTES,
+  headerRules,
+  OWN_PAGE,
+  pageRule,
+  TAKE_ODD_ANSWERS,
+} from './rules/answers.ts';
+import { EDGE, NOBODY, ROUTER_ENTRANCE, ROUTER_EXIT } from './rules/edge.ts';
+import { FIND_CLIENT, TELL_REPLICA } from './rules/front.ts';
+import { GUARDS } from './rules/guards.ts';
+import { CHECK_TARGET, FIND_ROUTE, STRIP_PREFIX } from './rules/routing.ts';
+import { CHECK_SPELLING } from './rules/spellings.ts';
+import { replicaEntries, STICKY, USE_REPLICA } from './rules/sticky.ts';
+import { WELL_KNOWN } from './rules/well_known.ts';
+import type { Wanted, WantedRoute } from './wanted.ts';
+import { digest } from './words.ts';
 
 /** Limits the headers of a request, and a command with its payload. */
-export const BUFFER_BYTES = 32_768;
-const NOBODY = 65_534;
-/** A worker of release 1.1.0 forwards to this name after a reload. */
-const ROUTER_SOCKET = 'successor.sock';
+export const BUFFER_BYTES = 65_536;
+/** The part of a buffer that is kept for the headers which the proxy adds. */
+export const RESERVE_BYTES = HEADERS_MAX_BYTES + 2_048;
+const HEADER_LINES_MAX = 500;
+/** What a client may upload by HTTP/2 in one round trip. It takes no memory, because TCP holds the client back. */
+const UPLOAD_WINDOW_BYTES = 8 * 1024 * 1024;
 
 /** What only a reload can change freely. */
 export interface Layout {
   readonly backendCount: number;
   /** The backend of each owner. An owner keeps it until the next reload, also without a route. */
-  readonly owners: ReadonlyMap<string, string>;
+  readonly owners: Entries;
   /** The name for which each file is served. */
-  readonly certificates: ReadonlyMap<string, string>;
+  readonly certificates: Entries;
+  /** The headers that answers can get, by their keys. */
+  readonly headerNames: Entries;
 }
 
-export function backendName(index: number): string {
-  return `b${index}`;
-}
-
-/** Keys end in a slash, so the longest prefix is a match of whole segments. */
-const FIND_ROUTE = `http-request set-var(req.host) req.fhdr(host),field(1,:),rtrim(.),lower
-  http-request deny deny_status 400 if { var(req.host) -m sub / }
-  http-request set-var(req.path) path
-  http-request set-var(req.backend) var(req.host),concat(,req.path,/),map_beg(${FILE.routes})
-  acl routed var(req.backend) -m found
-  http-request set-var(req.backend) 'var(req.host),regsub("^[^.]+",*),concat(,req.path,/),map_beg(${FILE.routes})' if !routed
-  http-request return status 404 content-type text/plain string "No service has this address.\\n" if !routed !{ stopping }`;
-
-const FIXED = `  uid ${NOBODY}
+const SETTINGS = `  uid ${NOBODY}
   gid ${NOBODY}
   chroot ${FILE.jail}
   stats socket unix@${FILE.workerSocket} mode 600 level admin
   fd-hard-limit 200000
   mworker-max-reloads 50
   tune.bufsize ${BUFFER_BYTES}
+  tune.maxrewrite ${RESERVE_BYTES}
+  tune.http.maxhdr ${HEADER_LINES_MAX}
+  # Version 2.6 would give replicas this window too. One slow client could then hold up the gRPC calls of all others.
+  .if version_atleast(3.0)
+    tune.h2.fe.initial-window-size ${UPLOAD_WINDOW_BYTES}
+  .endif
   ssl-load-extra-files none
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
@@ -82,77 +81,81 @@ defaults
   srvtcpka-idle 10s
   srvtcpka-intvl 5s
   srvtcpka-cnt 3
-
-frontend http
-  bind "$LISTENERS_80"
-  maxconn 10000
-  timeout http-keep-alive 30s
-  # No rule uses this map. skeind reads it after its own restart.
-  acl owned str(),map(${FILE.owners}) -m found
-  acl challenge path_reg ^/[.]well-known/acme-challenge/[-_A-Za-z0-9]+$
-  http-request set-var(req.thumbprint) str(thumbprint),map(${FILE.acme}) if challenge
-  http-request return status 200 content-type text/plain lf-string %[path,field(-1,/)].%[var(req.thumbprint)] if { var(req.thumbprint) -m found }
-  ${FIND_ROUTE}
-  http-request redirect code 308 location https://%[var(req.host)]%[pathq]
-
-frontend https
-  # If a replica closes during an upload, version 2.6 sends REFUSED_STREAM whatever the rules say. So it has no HTTP/2.
-  .if version_atleast(3.0)
-    bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn h2,http/1.1
-  .else
-    bind "$LISTENERS_443" ssl crt-list ${FILE.certificates} strict-sni alpn http/1.1
-  .endif
-  # Clients must leave half of all connections to the router.
-  maxconn 45000
-  default_backend newest_router
-
-# If a replica closes without an answer, HAProxy may tell the client to repeat its request: by REFUSED_STREAM, or by
-# closing a kept connection. It answers 502 only on new connections. So each request reaches the router on a new one.
-# After a reload, this also leads the requests of the old worker's clients to the new worker.
-backend newest_router
-  option http-server-close
-  http-reuse never
-  server router unix@/${ROUTER_SOCKET} send-proxy-v2
-
-frontend router
-  bind unix@${FILE.jail}/${ROUTER_SOCKET} accept-proxy uid ${NOBODY} mode 600
-  ${FIND_ROUTE}
-  # Many frameworks read an underscore as a hyphen. CGI turns Proxy into HTTP_PROXY.
-  http-request del-header ^(x[-_]forwarded|(x[-_]|true[-_])?(real|client)[-_]ip$|forwarded$|proxy$) -m reg
-  option forwardfor
-  http-request add-header X-Real-IP %[src]
-  http-request add-header X-Forwarded-Proto https
-  http-request add-header X-Forwarded-Host %[req.fhdr(host)]
-  # After a reload the old worker takes no changes, so its routes are stale.
-  use_backend newest_router if { stopping }
-  use_backend %[var(req.backend)]
 `;
 
-/** HAProxy reports it, so a skeind of another release knows that it must reload. */
-export const configVersion = once(() => digest(FIXED));
+const ROUTER = `frontend router
+  ${ROUTER_ENTRANCE}
+  # No rule uses these maps. skeind reads them after its own restart.
+  acl noted str(),map(${FILE.owners}),map(${FILE.pages}),map(${FILE.headerNames}) -m found
+  ${FIND_CLIENT}
+  ${CHECK_TARGET}
+  ${WELL_KNOWN}
+  ${FIND_ROUTE}
+  ${CHECK_SPELLING}
+  ${GUARDS}
+  ${TELL_REPLICA}
+  ${STRIP_PREFIX}
+  ${DROP_ODD_HEADERS}
+  ${STICKY}
+  ${OWN_PAGE}
+  ${ROUTER_EXIT}`;
 
-/** All files but the certificates, by name. */
+const FIXED = `${SETTINGS}\n${EDGE}\n${ROUTER}`;
+const BACKEND = `  ${TAKE_ODD_ANSWERS}\n  ${USE_REPLICA}\n`;
+
+/** HAProxy reports it, so a skeind of another release knows that it must reload. */
+export const configVersion = once(() => digest(FIXED + headerRules(['name']) + BACKEND));
+
+/** All files but the certificates, by name. The routes come last, because HAProxy cannot start without them. */
 export function configFiles(wanted: Wanted, layout: Layout): ReadonlyMap<string, string> {
-  const routes = [...wanted.routes].map(([key, owner]) => [key, layout.owners.get(owner) ?? '']);
+  const config = [
+    `global\n  description ${configVersion()}`,
+    FIXED,
+    `  ${headerRules(layout.headerNames.values())}\n`,
+    backendsText(wanted, layout),
+  ];
+  const certificates = Array.from(layout.certificates, ([file, name]) => [certificateLine(file, name)]);
+  const pages = [...wanted.backends].flatMap(([owner, { page }]) => (page ? { owner, ...page } : []));
   return new Map([
-    [FILE.config, `global\n  description ${configVersion()}\n${FIXED}\n${backendsText(wanted, layout)}`],
-    [FILE.routes, linesOf(routes)],
+    ...pages.map(({ file, html }) => [file, html] as const),
+    [FILE.pages, linesOf(pages.map(({ owner, file }) => [owner, file]))],
+    [FILE.config, config.join('\n')],
     [FILE.owners, linesOf(layout.owners)],
-    [FILE.acme, linesOf(acmeEntries(wanted))],
-    [FILE.certificates, linesOf(layout.certificates)],
+    [FILE.headerNames, linesOf(layout.headerNames)],
+    [FILE.certificates, linesOf(certificates)],
+    ...Array.from(mapEntries(wanted, layout.owners), ([file, entries]) => [file, linesOf(entries)] as const),
+    [FILE.routes, linesOf(routeEntries(wanted.routes, layout.owners))],
   ]);
 }
 
-export function acmeEntries({ thumbprint }: Wanted): ReadonlyMap<string, string> {
-  return new Map(thumbprint === '' ? [] : [['thumbprint', thumbprint]]);
+export function certificateLine(file: string, name: string): string {
+  return file.endsWith('.h2.pem') ? `${file} [alpn h2,http/1.1] ${name}` : `${file} ${name}`;
+}
+
+export function routeEntries(routes: Iterable<readonly [string, WantedRoute]>, owners: Entries): Entries {
+  return new Map(
+    Array.from(routes, ([key, { owner, value }]) => [key, `${owners.get(owner) ?? '-'}|${value}`]),
+  );
+}
+
+export function mapEntries({ maps, backends }: Wanted, owners: Entries): ReadonlyMap<MapFile, Entries> {
+  const replicas = [...backends].flatMap(([owner, { isSticky, servers }]) => {
+    const names = isSticky ? [...servers].filter(([, { checked }]) => checked).map(([name]) => name) : [];
+    return [...replicaEntries(owners.get(owner) ?? '', names)];
+  });
+  return new Map([...maps, [MAP.replicas, new Map(replicas)]]);
 }
 
 function backendsText({ backends }: Wanted, { owners, backendCount }: Layout): string {
-  const servers = new Map([...owners].map(([owner, name]) => [name, backends.get(owner)?.servers]));
+  const byName = new Map([...owners].map(([owner, name]) => [name, backends.get(owner)]));
   const lines: string[] = [];
   for (let index = 0; index < backendCount; index += 1) {
-    lines.push(`backend ${backendName(index)}\n`);
-    for (const [name, { settings }] of servers.get(backendName(index)) ?? []) {
+    lines.push(`backend ${backendName(index)}\n${BACKEND}`);
+    const { page, servers = [] } = byName.get(backendName(index)) ?? {};
+    if (page !== undefined) {
+      lines.push(`  ${pageRule(page)}\n`);
+    }
+    for (const [name, { settings }] of servers) {
       lines.push(`  server ${name} ${settings}\n`);
     }
   }

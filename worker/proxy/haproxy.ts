@@ -8,12 +8,14 @@ import { homeNamespace, isNamespace } from '../kernel/namespace.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import type { ProxyPlan, ServiceCounters } from './api.ts';
 import { CommandSocket, type StatRow } from './command_socket.ts';
-import { backendName, FILE, type Layout } from './config.ts';
+import type { Layout } from './config.ts';
 import { serviceCounters } from './counters.ts';
 import { hasCode, proxyFailed, proxyMissing } from './errors.ts';
 import { ProxyFiles } from './files.ts';
 import { withListeners } from './listeners.ts';
 import { Master } from './master.ts';
+import { backendName, FILE } from './names.ts';
+import { COMMON_HEADERS, headerKey } from './rules/answers.ts';
 import { serverPrefix, type Wanted, wantedOf } from './wanted.ts';
 import { Worker } from './worker.ts';
 
@@ -88,7 +90,7 @@ export class Haproxy {
       known !== undefined && (await known.isCurrent()) ? known : await this.readWorker(this.master);
     if (!(await this.changeByCommands(worker, wanted))) {
       this.dependencies.log.info({ backends: wanted.backends.size }, 'reloading HAProxy');
-      await this.files.save(wanted, newLayout(wanted, worker.layout.certificates));
+      await this.files.replace(wanted, newLayout(wanted, worker.layout.certificates));
       await this.master.reload();
       worker = await this.readWorker(this.master);
       await worker.change(wanted);
@@ -192,7 +194,7 @@ export class Haproxy {
         await this.files.addCertificate(certificate);
         all.set(certificate.file, certificate.name);
       }
-      await this.files.save(wanted, newLayout(wanted, all));
+      await this.files.replace(wanted, newLayout(wanted, all));
       return await launch().catch(async () => {
         // One bad certificate fails the whole start. Commands then add them one by one, and find it.
         await this.files.save(wanted, newLayout(wanted, new Map()));
@@ -219,10 +221,11 @@ export class Haproxy {
   }
 }
 
-function newLayout({ backends }: Wanted, certificates: Layout['certificates']): Layout {
+function newLayout({ backends, headerNames }: Wanted, certificates: Layout['certificates']): Layout {
   return {
     backendCount: backends.size + Math.max(backends.size, SPARE_BACKENDS),
     owners: new Map([...backends.keys()].map((owner, index) => [owner, backendName(index)])),
     certificates,
+    headerNames: new Map([...COMMON_HEADERS.map((name) => [headerKey(name), name] as const), ...headerNames]),
   };
 }

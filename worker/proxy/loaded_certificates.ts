@@ -2,13 +2,14 @@
 // HAProxy refuses the new one.
 import { errorMessage } from '../../shared/errors.ts';
 import type { CommandSocket } from './command_socket.ts';
-import { BUFFER_BYTES, FILE } from './config.ts';
+import { BUFFER_BYTES, certificateLine, RESERVE_BYTES } from './config.ts';
 import { hasCode, proxyFailed } from './errors.ts';
 import type { ProxyFiles } from './files.ts';
+import { FILE } from './names.ts';
 import type { WantedCertificate } from './wanted.ts';
 
 /** Leaves room for the command, and for HAProxy's reserve. */
-const PEM_MAX_BYTES = BUFFER_BYTES - 2_048;
+const PEM_MAX_BYTES = BUFFER_BYTES - RESERVE_BYTES - 1_024;
 
 export class LoadedCertificates {
   /** The name for which each file is served. */
@@ -33,7 +34,7 @@ export class LoadedCertificates {
       this.names.set(words[0] ?? '', words.at(-1) ?? '');
     }
     for (const [file = ''] of await this.socket.table('show ssl cert')) {
-      if (!this.names.has(file)) {
+      if (!this.names.has(file) && file !== FILE.fallbackCertificate) {
         await this.discard(file.replace('*', ''));
       }
     }
@@ -71,7 +72,10 @@ export class LoadedCertificates {
       await this.socket.order(`new ssl cert ${file}`, /^New empty/);
       await this.socket.order(`set ssl cert ${file} <<\n${pem}`, /^Transaction created/);
       await this.socket.order(`commit ssl cert ${file}`, /Success!/);
-      await this.socket.order(`add ssl crt-list ${FILE.certificates} <<\n${file} ${name}\n`, /Success!/);
+      await this.socket.order(
+        `add ssl crt-list ${FILE.certificates} <<\n${certificateLine(file, name)}\n`,
+        /Success!/,
+      );
       this.names.set(file, name);
       return undefined;
     } catch (error) {

@@ -16,9 +16,9 @@ import {
   signalProcess,
 } from '../runtime/host/process_identity.ts';
 import { CommandSocket, reasonOf } from './command_socket.ts';
-import { FILE } from './config.ts';
 import { proxyFailed, proxySilent } from './errors.ts';
 import type { Listeners } from './listeners.ts';
+import { FILE } from './names.ts';
 
 /** HAProxy loads some hundred certificates a second. */
 const LOAD_LIMIT_MS = 60_000;

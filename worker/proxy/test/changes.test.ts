@@ -133,7 +133,7 @@ describe.each(PROGRAMS)('%s', (program) => {
     await rig.apply(routes, { certificates: [wild, exact] });
     expect([await rig.subject('x.w.test'), await rig.subject('y.w.test')]).toEqual(['exact', 'wild']);
     await rig.apply(routes, { certificates: [exact] });
-    await expect(rig.subject('y.w.test')).rejects.toThrow('unrecognized name');
+    expect(await rig.subject('y.w.test')).toBe('no certificate for this name');
     await rig.apply(routes, { certificates: [] });
     await expect.poll(() => readdirSync(rig.directory).join()).not.toMatch(/[0-9a-f]{32}\.pem/);
     expect(await rig.workerPid()).toBe(worker);
@@ -165,7 +165,9 @@ describe.each(PROGRAMS)('%s', (program) => {
     await rig.apply([route('b.test', 'b', rig.replica('b'))], {
       certificates: [await certificate('new', 'a.test')],
     });
-    await expect.poll(() => readFileSync(join(rig.directory, 'routes.map'), 'utf8')).toBe('b.test/ b1\n');
+    await expect
+      .poll(() => readFileSync(join(rig.directory, 'routes.map'), 'utf8'))
+      .toMatch(/^b.test\/ b1\|.*\n$/);
     await rig.driver.stop();
     process.kill(rig.masterPid(), 'SIGUSR2');
     await expect.poll(() => identifyProcess(worker)).toBeUndefined();

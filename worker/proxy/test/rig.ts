@@ -1,5 +1,6 @@
 // For tests: the real HAProxy between two namespaces. Clients are on the loopback of one, replicas on that of the other.
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { Agent, createServer, type IncomingHttpHeaders, request, type ServerResponse } from 'node:http';
@@ -9,18 +10,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
+import { type DomainRules, NO_RULES } from '../../../shared/model/networks/domain_rules.ts';
 import { selfSigned } from '../../../test/support/self_signed.ts';
 import { createNamespace, inNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
+import { identifyProcess } from '../../runtime/host/process_identity.ts';
 import type { ProxyCertificate, ProxyPlan, ProxyReplica, ProxyRoute } from '../api.ts';
 import { CommandSocket } from '../command_socket.ts';
 import { type DriverOptions, HaproxyDriver } from '../driver.ts';
 
 export const PORT = 8080;
+const HEADERS_BYTES = 65_536;
 
 /** The machine's own HAProxy, and Debian 13's. */
 export const ALL_PROGRAMS = ['/usr/sbin/haproxy', '/var/cache/skein-test/haproxy-3/haproxy'];
@@ -49,6 +53,19 @@ export function route(address: string, service: string, ...replicas: readonly Pr
   };
 }
 
+export function ruled(plain: ProxyRoute, rules: Partial<DomainRules>): ProxyRoute {
+  return { ...plain, rules: { ...NO_RULES, ...rules } };
+}
+
+/** @param login `USER:PASSWORD` */
+export function loginDigest(service: string, login: string): string {
+  return createHash('sha256').update(`${service}:${login}`).digest('hex').toUpperCase();
+}
+
+export function basic(login: string): { readonly authorization: string } {
+  return { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
+}
+
 /** More services than there are spare backends. */
 export function manyRoutes(name: string, count = 70): readonly ProxyRoute[] {
   return Array.from({ length: count }, (_, index) => route(`${name}${index}.test`, `${name}${index}`));
@@ -74,33 +91,36 @@ class Replica implements ProxyReplica {
   readonly port = PORT;
   readonly held: ServerResponse[] = [];
   readonly seen: { readonly url: string; readonly headers: IncomingHttpHeaders; bytes: number }[] = [];
-  readonly server = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
-    const seen = { url: incoming.url ?? '', headers: incoming.headers, bytes: 0 };
-    this.seen.push(seen);
-    if (seen.url === '/cut') {
-      incoming.socket.destroy();
-      return;
-    }
-    if (seen.url === '/refuse') {
-      response.writeHead(413).end();
-      return;
-    }
-    incoming.on('data', (chunk: Buffer) => {
-      seen.bytes += chunk.length;
-    });
-    incoming.on('end', () => {
-      if (seen.url === '/hold') {
-        response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
-        this.held.push(response);
-      } else if (seen.url === '/close') {
+  readonly server = createServer(
+    { keepAliveTimeout: 0, maxHeaderSize: HEADERS_BYTES },
+    (incoming, response) => {
+      const seen = { url: incoming.url ?? '', headers: incoming.headers, bytes: 0 };
+      this.seen.push(seen);
+      if (seen.url === '/cut') {
         incoming.socket.destroy();
-      } else if (seen.url === '/reset') {
-        incoming.socket.resetAndDestroy();
-      } else {
-        response.end(this.taskId);
+        return;
       }
-    });
-  });
+      if (seen.url === '/refuse') {
+        response.writeHead(413).end();
+        return;
+      }
+      incoming.on('data', (chunk: Buffer) => {
+        seen.bytes += chunk.length;
+      });
+      incoming.on('end', () => {
+        if (seen.url === '/hold') {
+          response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
+          this.held.push(response);
+        } else if (seen.url === '/close') {
+          incoming.socket.destroy();
+        } else if (seen.url === '/reset') {
+          incoming.socket.resetAndDestroy();
+        } else {
+          response.end(this.taskId);
+        }
+      });
+    },
+  );
 
   constructor(taskId: string, address: string) {
     this.taskId = taskId;
@@ -126,6 +146,7 @@ interface Answer {
   readonly status: number | undefined;
   readonly body: string;
   readonly location: string | undefined;
+  readonly headers: IncomingHttpHeaders;
   readonly reused: boolean;
 }
 
@@ -168,6 +189,19 @@ export class Rig {
     await this.driver.start();
   }
 
+  /** As if skeind and HAProxy were killed together. The old driver must have no look due, because it stops only later. */
+  async crash(): Promise<void> {
+    const { driver } = this;
+    onTestFinished(() => driver.stop());
+    const pids = [this.masterPid(), await this.workerPid()];
+    process.kill(-this.masterPid(), 'SIGKILL');
+    await expect
+      .poll(() => Promise.all(pids.map((pid) => identifyProcess(pid))))
+      .toEqual([undefined, undefined]);
+    this.driver = new HaproxyDriver({ clock: systemClock, log: silentLogger }, this.options);
+    await this.driver.start();
+  }
+
   async apply(routes: readonly ProxyRoute[], rest: Partial<ProxyPlan> = {}): Promise<void> {
     const certificates = [await this.usual];
     await this.driver.apply({ namespacePath: this.sandbox, routes, certificates, thumbprint: '', ...rest });
@@ -194,8 +228,13 @@ export class Rig {
     return socket;
   }
 
-  tls({ servername = 'a.test', protocols = ['http/1.1'], address = '127.0.0.1' } = {}): TLSSocket {
-    const socket = this.tcp(443, address);
+  tls({
+    servername = 'a.test',
+    protocols = ['http/1.1'],
+    address = '127.0.0.1',
+    port = 443,
+  } = {}): TLSSocket {
+    const socket = this.tcp(port, address);
     const secure = connect({ socket, servername, ALPNProtocols: protocols, rejectUnauthorized: false });
     // The rest of an upload may fail after its request has got an answer, and has stopped listening.
     return secure.on('error', () => undefined);
@@ -204,6 +243,8 @@ export class Rig {
   http2(): ClientHttp2Session {
     const session = connectHttp2('https://a.test', {
       createConnection: () => this.tls({ protocols: ['h2'] }),
+      // In MB. The rest of a refused upload stays queued.
+      maxSessionMemory: 1_000,
     });
     onTestFinished(() => session.destroy());
     return session.on('error', () => undefined);
@@ -218,20 +259,51 @@ export class Rig {
   async ask(address: string, { method, headers, body, agent }: Question = {}): Promise<Answer> {
     const { host, path } = route(address, '');
     const way = agent === undefined ? { createConnection: () => this.tls() } : { agent };
-    const sent = request({ ...way, method, path, headers: { host, ...headers } }).end(body);
+    const sent = request({
+      ...way,
+      method,
+      path,
+      maxHeaderSize: HEADERS_BYTES,
+      headers: { host, ...headers },
+    }).end(body);
     const [response] = await once(
       sent.on('error', () => undefined),
       'response',
     );
-    const {
-      statusCode: status,
-      headers: { location },
-    } = response;
-    const answer = { status, body: await text(response), location, reused: sent.reusedSocket };
+    const answer = {
+      status: response.statusCode,
+      body: await text(response),
+      location: response.headers.location,
+      headers: response.headers,
+      reused: sent.reusedSocket,
+    };
     if (agent === undefined) {
       sent.socket?.destroy();
     }
     return answer;
+  }
+
+  /** Gives the clients' namespace this address. A connection to it also comes from it. */
+  own(address: string): string {
+    const flags = address.includes(':') ? ['nodad'] : [];
+    inNamespace(this.host, () => execFileSync('ip', ['address', 'replace', address, 'dev', 'lo', ...flags]));
+    return address;
+  }
+
+  /** Sends each character as one byte. @returns all that comes until the proxy closes */
+  async raw(message: string, socket: Socket = this.tls()): Promise<string> {
+    let answer = '';
+    socket.on('data', (chunk: Buffer) => {
+      answer += chunk.toString('latin1');
+    });
+    socket.write(message, 'latin1');
+    await new Promise((resolve) => socket.once('close', resolve));
+    return answer;
+  }
+
+  /** @param head the request's line and headers, without the last line break */
+  async status(head: string, socket?: Socket): Promise<number> {
+    return Number((await this.raw(`${head}\r\nConnection: close\r\n\r\n`, socket)).split(' ')[1]);
   }
 
   /** The task that answers, or the status. */

@@ -1,0 +1,69 @@
+// The frontends on ports 80 and 443. They end TLS, refuse messages with unclear framing, and hand each request to the
+// router of the newest worker. They know no route, so an old worker never serves by old rules.
+import { FILE } from '../names.ts';
+import { EXPECT_PROXY_PROTOCOL } from './front.ts';
+
+export const NOBODY = 65_534;
+/** A worker of release 1.1.0 forwards to this name after a reload. */
+const ROUTER_SOCKET = 'successor.sock';
+const HTTP2_ROUTER_SOCKET = 'successor-h2.sock';
+
+/** The characters of a header's name (RFC 9110, 5.6.2), for a class of a regular expression. */
+export const TOKEN = String.raw`\w!\x23-\x27*+.^\x60|~-`;
+
+/**
+ * Only the lenient parser takes a path in UTF-8. It also takes `Transfer-Encoding : chunked`, which a replica may read
+ * in another way than HAProxy. So these rules refuse such headers again.
+ */
+const HAND_OVER = String.raw`option accept-invalid-http-request
+  http-request deny deny_status 400 if { req.hdr_names(:) -m reg '[^:${TOKEN}]' } || { req.hdrs -m reg '\x00' }
+  use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
+  default_backend newest_router`;
+
+const TLS = `ssl crt ${FILE.fallbackCertificate} crt-list ${FILE.certificates}`;
+
+export const EDGE = `frontend http
+  bind "$LISTENERS_80"
+  maxconn 10000
+  timeout http-keep-alive 30s
+  ${EXPECT_PROXY_PROTOCOL}
+  ${HAND_OVER}
+
+frontend https
+  # If a replica closes during an upload, version 2.6 sends REFUSED_STREAM whatever the rules say.
+  # So it has HTTP/2 only for the certificates of hosts with gRPC.
+  .if version_atleast(3.0)
+    bind "$LISTENERS_443" ${TLS} alpn h2,http/1.1
+  .else
+    bind "$LISTENERS_443" ${TLS} alpn http/1.1
+  .endif
+  # Clients must leave half of all connections to the router.
+  maxconn 45000
+  ${EXPECT_PROXY_PROTOCOL}
+  # The router reads the scheme from this port. By the PROXY protocol, a balancer may have named another.
+  http-request set-dst-port int(443) unless { dst_port 443 }
+  ${HAND_OVER}
+
+# If a replica closes without an answer, HAProxy may tell the client to repeat its request: by REFUSED_STREAM, or by
+# closing a kept connection. It answers 502 only on new connections. So each request reaches the router on a new one.
+# After a reload, this also leads the requests of the old worker's clients to the new worker.
+backend newest_router
+  option http-server-close
+  http-reuse never
+  server router unix@/${ROUTER_SOCKET} send-proxy-v2
+
+# gRPC needs trailers, and streams in both directions.
+backend newest_router_h2
+  http-reuse never
+  server router unix@/${HTTP2_ROUTER_SOCKET} send-proxy-v2 proto h2 max-reuse 0 pool-max-conn 0
+`;
+
+export const ROUTER_ENTRANCE = `bind unix@${FILE.jail}/${ROUTER_SOCKET} accept-proxy uid ${NOBODY} mode 600
+  bind unix@${FILE.jail}/${HTTP2_ROUTER_SOCKET} accept-proxy uid ${NOBODY} mode 600 proto h2
+  option accept-invalid-http-request
+  # After a reload the old worker takes no changes, so its rules are stale.
+  http-request allow if { stopping }`;
+
+export const ROUTER_EXIT = `use_backend %[var(txn.backend)] if { var(txn.backend) -m found }
+  use_backend newest_router_h2 if { fc_http_major 2 }
+  default_backend newest_router`;
