@@ -1,5 +1,6 @@
 // skein domain ls: a line for each route. Entry nodes and faults follow on standard error, so a pipe gets only the table.
-import { certificateText, type DomainList, partOf } from '../../shared/api/domain_list.ts';
+import { certificateText, type DomainList, type ListedDomain, partOf } from '../../shared/api/domain_list.ts';
+import { rulesSummary, ruleTexts } from '../../shared/api/domain_rule_text.ts';
 import { defineCommand } from '../command.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { cellsOf, printable, widthOf, wrapped } from '../format/cells.ts';
@@ -13,7 +14,7 @@ const HEADERS = ['DOMAIN', 'SERVICE', 'REPLICAS', 'CERTIFICATE'];
 
 export const command = defineCommand({
   usage: 'domain ls [OPTIONS]',
-  summary: 'List domains with their services and certificates',
+  summary: 'List domains with their services, certificates and rules',
   aliases: ['domain ls', 'domain list'],
   examples: [
     ['domain ls', 'what is served, and why something is not'],
@@ -56,22 +57,41 @@ function unorderedLines({ Domains }: DomainList, width: number): readonly string
 
 /** A narrow terminal gets a block for each domain, because a cut name is of no use. */
 function tableOf({ Domains }: DomainList, width: number): string {
+  const hasRules = Domains.some(({ Rules, RedirectTo }) => Rules ?? RedirectTo);
   const rows = Domains.map((domain) => [
     domain.Name,
-    `${domain.Service}:${domain.Port || '?'}`,
-    `${domain.Replicas}/${domain.WantedReplicas}`,
+    targetOf(domain),
+    domain.RedirectTo === undefined ? replicasOf(domain) : '-',
     certificateText(domain),
+    ...(hasRules ? [redirectText(domain) ?? (rulesSummary(domain.Rules ?? {}) || '-')] : []),
   ]);
-  const table = alignColumns([HEADERS, ...rows].map((cells) => cells.map(printable).join('\t')));
-  if (table.split('\n').every((line) => cellsOf(line) <= width)) {
-    return table;
-  }
-  return rows
-    .flatMap(([name = '', service, replicas, certificate = '']) => [
-      ...wrapped(name, width),
-      ...wrapped(`${service}, ${replicas} replicas`, width, '  Service:     '),
-      ...wrapped(certificate, width, '  Certificate: '),
-    ])
-    .map((line) => `${line}\n`)
-    .join('');
+  const headers = hasRules ? [...HEADERS, 'RULES'] : HEADERS;
+  const table = alignColumns([headers, ...rows].map((cells) => cells.map(printable).join('\t')));
+  return table.split('\n').every((line) => cellsOf(line) <= width)
+    ? table
+    : Domains.flatMap((domain) => blockOf(domain, width))
+        .map((line) => `${line}\n`)
+        .join('');
+}
+
+function blockOf(domain: ListedDomain, width: number): readonly string[] {
+  const target = `${targetOf(domain)}, ${redirectText(domain) ?? `${replicasOf(domain)} replicas`}`;
+  return [
+    ...wrapped(domain.Name, width),
+    ...wrapped(target, width, '  Service:     '),
+    ...wrapped(certificateText(domain), width, '  Certificate: '),
+    ...ruleTexts(domain.Rules ?? {}).flatMap((rule) => wrapped(rule, width, '  Rule:        ')),
+  ];
+}
+
+function targetOf({ Service, Port, RedirectTo }: ListedDomain): string {
+  return RedirectTo === undefined ? `${Service}:${Port || '?'}` : Service;
+}
+
+function replicasOf({ Replicas, WantedReplicas }: ListedDomain): string {
+  return `${Replicas}/${WantedReplicas}`;
+}
+
+function redirectText({ RedirectTo }: ListedDomain): string | undefined {
+  return RedirectTo && `redirects to ${RedirectTo}`;
 }

@@ -9,6 +9,7 @@ import { readEnvironmentFile } from '../opts/pairs.ts';
 import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './spec/create_flags.ts';
 import { buildSpec } from './spec/create_spec.ts';
+import { checkRulesKnown } from './spec/domain_rules.ts';
 import { domainsOf } from './spec/domains.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
 import { checkPortAddresses } from './spec/port_addresses.ts';
@@ -61,6 +62,7 @@ export const command = defineCommand({
       configs,
       env,
     });
+    await checkRulesKnown(api, spec);
     const mounted = new Set(
       (flags.mount as readonly Mount[]).map(({ Target = '' }) => posix.resolve('/', Target)),
     );

@@ -1,10 +1,12 @@
 // A service described for people, as docker's --pretty.
 import { domainName } from '../../shared/api/domain_label.ts';
+import { ruleTexts, shownRules } from '../../shared/api/domain_rule_text.ts';
 import { addressesOf } from '../../shared/api/port_address.ts';
 import type { ContainerSpec, Resources, Service, UpdateConfig } from '../client/types.ts';
 import { formatDuration } from '../flags/duration.ts';
 import { ago, binarySize, localTime } from '../../shared/formats/units.ts';
 import { autoscaleLines } from './spec/autoscale.ts';
+import { rulesOf } from './spec/domain_rules.ts';
 import { domainsOf } from './spec/domains.ts';
 import { CONTAINER_LABELS } from './spec/policy_labels.ts';
 
@@ -178,7 +180,8 @@ function domains({ Spec }: Service): string[] {
     (domain) =>
       ` https://${domainName(domain)} -> ${domain.port === 0 ? "the image's port" : `port ${domain.port}`}`,
   );
-  return lines.length === 0 ? [] : ['Domains:', ...lines];
+  const rules = ruleTexts(shownRules(rulesOf(Spec).rules)).map((rule) => ` ${rule}`);
+  return [...(lines.length === 0 ? [] : ['Domains:', ...lines]), ...(rules.length === 0 ? [] : ['Domain Rules:', ...rules])];
 }
 
 function map(title: string, values: Readonly<Record<string, string>> | undefined): string[] {

@@ -7,6 +7,7 @@ import { defineCommand } from '../command.ts';
 import { tellAddresses } from '../domain/addresses.ts';
 import { UsageError } from '../errors.ts';
 import { waitForService } from '../progress/wait.ts';
+import { checkRulesKnown } from './spec/domain_rules.ts';
 import { domainsOf } from './spec/domains.ts';
 import { dryRun } from './spec/dry_run_flag.ts';
 import { checkPortAddresses } from './spec/port_addresses.ts';
@@ -123,7 +124,7 @@ export const command = defineCommand({
           : flags['no-resolve-image'] || built !== undefined
             ? { image: newImage, platforms: undefined }
             : await pinImage(api, newImage, env, stderr);
-      return updateSpec(service.Spec, flags, changed, {
+      const spec = updateSpec(service.Spec, flags, changed, {
         image: pinned,
         networksAdded,
         networksRemoved: networksRemoved.map((network) => network.Target),
@@ -131,6 +132,8 @@ export const command = defineCommand({
         configsAdded,
         env,
       });
+      await checkRulesKnown(api, spec, service.Spec);
+      return spec;
     }
   },
 });

@@ -1,4 +1,5 @@
 // The words that the steps of a deploy share: what a stack should be, and what the cluster has. Pure.
+import { ruleLabel } from '../../shared/api/domain_rule_names.ts';
 import { createHash } from 'node:crypto';
 import { ONE_OFF_LABEL } from '../../shared/api/one_off.ts';
 import { isStoppedByUser } from '../../shared/api/stack_labels.ts';
@@ -164,12 +165,12 @@ export function hasFeature({ Description }: SwarmNode, feature: string): boolean
   );
 }
 
-export function dataNames(
-  { TaskTemplate: { ContainerSpec } }: ServiceSpec,
-  kind: DataKind,
-): readonly string[] {
+/** Those of its containers, and those that the rules of its domains name. */
+export function dataNames({ Labels, TaskTemplate: { ContainerSpec } }: ServiceSpec, kind: DataKind): readonly string[] {
+  const ofRule = Labels?.[ruleLabel(kind === 'secret' ? 'login' : 'page')]?.trim();
   const references = kind === 'secret' ? ContainerSpec.Secrets : ContainerSpec.Configs;
-  return (references ?? []).map((one) => one.SecretName ?? one.ConfigName ?? '');
+  const mounted = (references ?? []).map((one) => one.SecretName ?? one.ConfigName ?? '');
+  return ofRule ? [...mounted, ofRule] : mounted;
 }
 
 /** Named volumes and bound paths, without the system's folders. */

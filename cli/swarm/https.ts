@@ -4,6 +4,7 @@ import type { ClusterSpec } from '../client/types.ts';
 import { UsageError } from '../errors.ts';
 import { list, text, toggle, type Values } from '../flags/flag.ts';
 import { readPem } from './flags.ts';
+import { frontLines } from './front.ts';
 
 export const HTTPS_FLAGS = {
   acme: toggle('With =false, forget the ACME settings and order no more certificates'),
@@ -50,6 +51,7 @@ export function httpsLines({ Labels: labels = {} }: ClusterSpec): readonly strin
   const lines = [
     ...(acme ? [`   ACME Directory: ${acme.directory}`] : []),
     ...(acme?.email ? [`   ACME Email: ${acme.email}`] : []),
+    ...frontLines(labels),
     ...entryConstraints(labels).map((constraint) => `   Entry Constraint: ${constraint}`),
   ];
   return lines.length === 0 ? [] : ['  HTTPS:', ...lines];

@@ -3,12 +3,13 @@ import type { Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { changeSpec, SPEC_FLAGS } from './flags.ts';
+import { FRONT_FLAGS, withFront } from './front.ts';
 import { HTTPS_FLAGS, withHttps } from './https.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 import { PRIVILEGE_FLAGS, withPrivileges } from './privileges.ts';
 import { LOG_KEEP_FLAGS, withLogKeep } from './log_keep.ts';
 
-const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS, ...LOG_KEEP_FLAGS };
+const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS, ...FRONT_FLAGS, ...LOG_KEEP_FLAGS };
 
 export const command = defineCommand({
   usage: 'swarm update [OPTIONS]',
@@ -20,6 +21,7 @@ export const command = defineCommand({
     ['swarm update --cert-expiry 720h', 'give node certificates thirty days'],
     ['swarm update --allow-privilege devices', 'let services use --device'],
     ['swarm update --acme-email ops@example.com', "get the certificates of domains from Let's Encrypt"],
+    ['swarm update --trusted-proxy 192.0.2.0/24', 'believe what a CDN there says about clients'],
   ],
   flags: FLAGS,
   args: { min: 0, max: 0 },
@@ -29,7 +31,7 @@ export const command = defineCommand({
       throw new UsageError('nothing to update: give at least one option');
     }
     const { Version, Spec } = await api.get<Swarm>('/swarm');
-    const spec = await withLogKeep(api, withPrivileges(Spec, flags), flags);
+    const spec = await withLogKeep(api, withPrivileges(withFront(Spec, flags, changed), flags), flags);
     await api.post('/swarm/update', {
       query: { version: Version.Index },
       body: await changeSpec(await withHttps(spec, flags, changed), flags, changed),

@@ -7,31 +7,58 @@ import {
   type ListedDomain,
   NO_DOMAINS,
 } from '../../shared/api/domain_list.ts';
+import { shownRules } from '../../shared/api/domain_rule_text.ts';
+import { readFront } from '../../shared/api/front_labels.ts';
 import type { Sliced } from '../../shared/async/slices.ts';
+import { hasFeature } from '../../shared/model/features.ts';
+import { rulesOf } from '../../shared/model/networks/domains.ts';
 import { isUp, type Node } from '../../shared/model/node.ts';
 import { type CertificateStatus, certificateStatus } from '../certificates/status.ts';
 import { countTasks } from '../control/calls/services.ts';
 import type { ReadView } from '../store/api.ts';
-import { entryNodes, type Route, routesOf } from '../store/routes.ts';
+import { entryNodes, type Route, redirectsOf, routesOf } from '../store/routes.ts';
+import { clusterOf } from '../store/the_cluster.ts';
 import { certificateFaults, entryFaults, merged, routeFaults } from './domain_faults.ts';
+import { earlierNodeFaults, ruleFaults, upgradeFault } from './domain_rule_faults.ts';
 import { nodeName } from './summaries.ts';
 
 export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
   const domains: ListedDomain[] = [];
   const faults: DomainFault[] = [];
-  for (const service of view.servicesWithDomains()) {
+  const services = view.servicesWithDomains();
+  const entries = services.length === 0 ? [] : entryNodes(view);
+  const earlier = entries.filter((node) => isUp(node) && !hasFeature(node, 'domain-rules')).map(entryOf);
+  for (const service of services) {
     const wanted = countTasks(view, service).desiredTasks;
-    for (const route of routesOf(view, service)) {
+    const routes = routesOf(view, service);
+    // A host that redirects has a line of its own.
+    const Rules = shownRules({ ...rulesOf(service.spec).rules, redirectFrom: [] });
+    for (const route of routes) {
       const status = certificateStatus(view, route.host);
-      domains.push(listed(route, wanted, status));
+      domains.push({ ...listed(route, wanted, status), ...(Object.keys(Rules).length > 0 && { Rules }) });
       faults.push(...routeFaults(view, route), ...(status ? certificateFaults(route, status, now) : []));
       yield;
+    }
+    for (const { host, to } of redirectsOf(view, service)) {
+      const status = certificateStatus(view, host);
+      const route = { host, path: '', port: 0, service, replicas: [], lacksPort: false };
+      domains.push({ ...listed(route, 0, status), RedirectTo: to });
+      faults.push(...(status ? certificateFaults(route, status, now) : []));
+      yield;
+    }
+    const names = routes.map(domainName);
+    if (names.length > 0) {
+      faults.push(...ruleFaults(view, service, names), ...earlierNodeFaults(view, service, names, earlier));
     }
   }
   if (domains.length === 0) {
     return NO_DOMAINS;
   }
-  const nodes = entryNodes(view).map(entryOf).sort(byName);
+  const { front } = readFront(clusterOf(view)?.spec.labels ?? {});
+  if (earlier.length > 0 && front.trusted.length > 0) {
+    faults.push(upgradeFault(front.speaksProxyProtocol, [], earlier, 'trusts no proxy in front of it'));
+  }
+  const nodes = entries.map(entryOf).sort(byName);
   return {
     Domains: domains.sort(byName),
     Nodes: nodes,

@@ -70,7 +70,8 @@ export function undoPlan(view: ReadView, stack: string, plan: RolloutPlan, since
     prunedNetworks: displaced.length === 0 ? newNetworks : [],
     rollsBackOnFailure: false,
     isRollback: true,
-    servicesBefore: [],
+    // They lend their replicas to their domains until they have these back.
+    servicesBefore: plan.servicesBefore.filter((spec) => givers.has(present(spec)?.id ?? '')),
     networksBefore: [],
   };
 }

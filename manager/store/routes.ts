@@ -13,7 +13,7 @@ import { isUp, type Node } from '../../shared/model/node.ts';
 import { parseConstraints } from '../../shared/model/placement/constraint.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
 import type { Placement, Service } from '../../shared/model/service.ts';
-import { isContainerTask, isServing, type Task } from '../../shared/model/task.ts';
+import { type ContainerTask, isContainerTask, isServing, type Task } from '../../shared/model/task.ts';
 import type { ReadView } from './api.ts';
 import { clusterOf } from './the_cluster.ts';
 
@@ -26,22 +26,23 @@ export interface Route extends Domain {
 }
 
 export function routesOf(view: ReadView, service: Service): readonly Route[] {
-  const serving = view
-    .tasksByService(service.id)
-    .filter(isContainerTask)
-    .flatMap((task) => {
+  return routesToTasks(view, service, view.tasksByService(service.id).filter(isContainerTask)).filter(
+    (route) => !rivalsFor(view, route, service.id).some((other) => isOlder(other, service)),
+  );
+}
+
+/** Whoever else names the domains. */
+export function routesToTasks(view: ReadView, service: Service, tasks: readonly ContainerTask[]): readonly Route[] {
+  const serving = tasks.flatMap((task) => {
       const isWanted = task.desiredState === 'running' && isServing(task);
       const way = isWanted && isUp(view.get('node', task.nodeId)) ? wayTo(view, task) : undefined;
       return way ? [{ taskId: task.id, address: way.address, ports: portsOfTask(service, task) }] : [];
     });
-  return domainsOf(service.spec).flatMap((domain, at) => {
-    if (rivalsFor(view, domain, service.id).some((other) => isOlder(other, service))) {
-      return [];
-    }
+  return domainsOf(service.spec).map((domain, at) => {
     const replicas = serving
       .map(({ taskId, address, ports }) => ({ taskId, address, port: ports[at] ?? 0 }))
       .filter(({ port }) => port !== 0);
-    return [{ ...domain, service, replicas, lacksPort: replicas.length < serving.length }];
+    return { ...domain, service, replicas, lacksPort: replicas.length < serving.length };
   });
 }
 

@@ -1,6 +1,7 @@
 // The JSON of `GET /skein/domains`. The manager finds the faults, so the command, the doctor, `top` and the web page agree.
 // It never holds a key. Times are epoch milliseconds.
 import { namesText } from '../formats/amount_text.ts';
+import type { ShownRules } from './domain_rule_text.ts';
 
 export interface DomainCertificate {
   readonly Source: 'acme' | 'local' | 'secret';
@@ -21,6 +22,10 @@ export interface ListedDomain {
   /** Replicas that get requests. */
   readonly Replicas: number;
   readonly WantedReplicas: number;
+  /** Absent without rules. */
+  readonly Rules?: ShownRules;
+  /** Only for a host that redirects: the host to which it does. It has no port and no replicas. */
+  readonly RedirectTo?: string;
   readonly Certificate: DomainCertificate | null;
   /** Set while the CA owes a certificate. `Error` is empty until a try has failed. */
   readonly Order: { readonly Error: string; readonly RetryAt: number } | null;
@@ -37,7 +42,7 @@ export interface DomainFault {
   /** `critical`: clients fail now. */
   readonly Severity: 'critical' | 'warning';
   /** Tells apart the faults of one domain. Absent for a fault of entry nodes. */
-  readonly Kind?: 'port' | 'rival' | 'certificate';
+  readonly Kind?: 'port' | 'rival' | 'certificate' | 'rule' | 'release';
   /** Names of the domains that have it. Empty: all. */
   readonly Domains: readonly string[];
   /** The entry nodes that have it, and on which to run the command. Empty: run it on a manager. */

@@ -58,6 +58,8 @@ export interface WrittenRules {
 export interface RuleProblem {
   /** As it was written. */
   readonly label: string;
+  /** The right label, or empty if it is near none. */
+  readonly meant: string;
   /** What is wrong, and what to do. It does not name the label. */
   readonly text: string;
   /** The label may have been meant to keep people out. So a service that has it admits nobody. */
@@ -92,12 +94,12 @@ export function readRules(own: Labels, ofContainer: Labels = {}): RulesReading {
     const meant = meantLabel(label) ?? '';
     const read = isKnown(label) ? readRule(label, value.trim(), rules, domains) : unknownText(meant);
     if (typeof read === 'string') {
-      problems.push({ label, text: read, closes: PROTECTING.has(meant) });
+      problems.push({ label, meant, text: read, closes: PROTECTING.has(meant) });
     } else if (domains.length > 0) {
       rules = { ...rules, ...read };
     } else if (problem === undefined && Object.keys(read).length > 0) {
-      const text = `a rule needs a domain: add the label ${DOMAIN_LABEL}, or remove the rule`;
-      problems.push({ label, text, closes: false });
+      const text = `a rule needs a domain: add the label ${DOMAIN_LABEL}, or remove the rule too`;
+      problems.push({ label, meant, text, closes: false });
     }
   }
   return { rules, labels: Object.fromEntries(entries), problems };

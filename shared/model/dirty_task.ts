@@ -1,5 +1,5 @@
 // Decides whether a task is dirty: it differs from its service's spec, so an update must replace it. Changes of
-// labels, scale or update policy make no task dirty, except a domain for a task without an overlay.
+// labels, rules of domains, scale or update policy make no task dirty, except a domain for a task without an overlay.
 // New registry credentials matter only to a task that has not pulled its image.
 import { memoWith } from '../memo.ts';
 import type { EndpointSpec } from './networks/endpoint.ts';
@@ -7,7 +7,7 @@ import type { Service, TaskSpec } from './service.ts';
 import { type Task, taskStateRank } from './task.ts';
 import { isOfNewestRun } from './job.ts';
 import type { Id } from './meta.ts';
-import { hasDomains } from './networks/domains.ts';
+import { hasDomains, withoutRules } from './networks/domains.ts';
 import type { Node } from './node.ts';
 import { placementAllows } from './placement/placement_allows.ts';
 import { same } from './same.ts';
@@ -54,7 +54,9 @@ const comparison = memoWith(
 );
 
 /** As in Swarm: if only the constraints differ, a task stays where its node meets the new ones. */
-function differenceOf(wanted: TaskSpec, actual: TaskSpec): Difference {
+function differenceOf(wantedSpec: TaskSpec, actualSpec: TaskSpec): Difference {
+  const wanted = { ...wantedSpec, container: withoutRules(wantedSpec.container) };
+  const actual = { ...actualSpec, container: withoutRules(actualSpec.container) };
   if (same(wanted, actual)) {
     return 'none';
   }

@@ -3,12 +3,18 @@ import {
   certificateText,
   type DomainFault,
   type DomainList,
+  type ListedDomain,
   subjectOf,
 } from '../../shared/api/domain_list.ts';
+import { ruleTexts } from '../../shared/api/domain_rule_text.ts';
 import { href } from '../live/route.ts';
 import { CommandLine } from './command_line.tsx';
 import { Section, Table } from './layout.tsx';
 import { ServiceLink, Status } from './marks.tsx';
+
+function rulesText({ Rules = {}, RedirectTo }: ListedDomain): string {
+  return RedirectTo === undefined ? ruleTexts(Rules).join(', ') : `redirects to ${RedirectTo}`;
+}
 
 export function DomainSection({ title, list }: { readonly title: string; readonly list: DomainList }) {
   return (
@@ -28,16 +34,17 @@ export function DomainSection({ title, list }: { readonly title: string; readonl
           ],
           [
             'Leads to',
-            ({ ServiceID, Port }) => (
+            ({ ServiceID, Port, RedirectTo }) => (
               <span class="target">
                 <ServiceLink id={ServiceID} />
-                <span class="muted">:{Port || '?'}</span>
+                {RedirectTo === undefined && <span class="muted">:{Port || '?'}</span>}
               </span>
             ),
             'extra',
           ],
-          ['Replicas', ({ Replicas, WantedReplicas }) => `${Replicas} of ${WantedReplicas}`, 'extra'],
+          ['Replicas', ({ Replicas, WantedReplicas, RedirectTo }) => (RedirectTo ? '' : `${Replicas} of ${WantedReplicas}`), 'extra'],
           ['Certificate', certificateText, 'prose'],
+          ...(list.Domains.some(rulesText) ? [['Rules', rulesText, 'prose'] as const] : []),
         ]}
       />
     </Section>

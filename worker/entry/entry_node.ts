@@ -11,8 +11,8 @@ import type { NodeProxy } from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { AgentMessage } from '../../shared/protocol/dispatcher.ts';
 import type { EntryNetwork } from '../network/api.ts';
-import type { DomainProxy } from '../proxy/api.ts';
-import { proxyPlan } from './proxy_plan.ts';
+import type { DomainProxy, ProxyPlan } from '../proxy/api.ts';
+import { outlasting, proxyPlan } from './proxy_plan.ts';
 
 const RETRY_MS = 1_000;
 /** Hundreds of tasks may stop together, and a session takes only 200 messages a second. */
@@ -37,6 +37,7 @@ export class EntryNode {
   private readonly stopping = new AbortController();
   private readonly unsubscribe: () => void;
   private items: ReadonlyMap<string, EntryItem> | undefined;
+  private plan: ProxyPlan | undefined;
   /** Services whose replicas the kernel has routes to. */
   private readonly reached = new WeakSet<RoutedService>();
   private readonly leaving = new Map<Id, 'busy' | 'idle' | 'told'>();
@@ -110,7 +111,8 @@ export class EntryNode {
   private async serve(items: readonly EntryItem[]): Promise<void> {
     const { network, proxy } = this.dependencies;
     const services = items.filter((item) => item.kind === 'service');
-    const plan = proxyPlan(items, await network.open());
+    const plan = outlasting(proxyPlan(items, await network.open()), this.plan);
+    this.plan = plan;
     const problem = await this.reach(services.filter((service) => !this.reached.has(service)));
     await proxy.apply(plan);
     this.tokens = plan.tokens ?? [];
@@ -120,6 +122,7 @@ export class EntryNode {
   }
 
   private async withdraw(): Promise<void> {
+    this.plan = undefined;
     await this.dependencies.proxy.apply(proxyPlan([], ''));
     await this.dependencies.network.close();
     this.leaving.clear();

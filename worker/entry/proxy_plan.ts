@@ -30,12 +30,40 @@ const certificateOf = memo(
   ({ host, pem }: EntryItem & { readonly kind: 'certificate' }): ProxyCertificate => ({ names: [host], pem }),
 );
 
+/** A lent route stands in while the owner of its name has no replica. A lent redirect does while its host has no owner. */
+function namesOf(services: readonly RoutedService[]): Required<Pick<ProxyPlan, 'routes' | 'redirects'>> {
+  const own = services.filter(({ isLent }) => !isLent);
+  const lent = services.filter(({ isLent }) => isLent);
+  const routes = own.flatMap(routesOf);
+  const redirects = own.flatMap((service) => service.redirects ?? []);
+  if (lent.length === 0) {
+    return { routes, redirects };
+  }
+  const redirected = new Set(redirects.map(({ host }) => host));
+  const chosen = new Map(routes.map((route) => [route.host + route.path, route]));
+  for (const route of lent.flatMap(routesOf).filter(({ host }) => !redirected.has(host))) {
+    const owner = chosen.get(route.host + route.path);
+    if (owner === undefined || (owner.replicas.length === 0 && route.replicas.length > 0)) {
+      chosen.set(route.host + route.path, route);
+    }
+  }
+  const taken = new Set([...redirected, ...[...chosen.values()].map(({ host }) => host)]);
+  const standIns = lent.flatMap((service) => service.redirects ?? []).filter(({ host }) => !taken.has(host));
+  return { routes: [...chosen.values()], redirects: [...redirects, ...standIns] };
+}
+
+/** A proxy without routes ends at once. So while the last requests end, the last routes stay, and lead nowhere. */
+export function outlasting(plan: ProxyPlan, last: ProxyPlan | undefined): ProxyPlan {
+  return plan.routes.length > 0 || last === undefined
+    ? plan
+    : { ...last, routes: last.routes.map((route) => ({ ...route, replicas: [] })) };
+}
+
 export function proxyPlan(items: readonly EntryItem[], namespacePath: string): ProxyPlan {
   const account = items.find((item) => item.kind === 'account');
   return {
     namespacePath,
-    routes: items.filter((item) => item.kind === 'service').flatMap(routesOf),
-    redirects: items.filter((item) => item.kind === 'service').flatMap(({ redirects = [] }) => redirects),
+    ...namesOf(items.filter((item) => item.kind === 'service')),
     front: items.find((item) => item.kind === 'front')?.front ?? NO_FRONT,
     certificates: items.filter((item) => item.kind === 'certificate').map(certificateOf),
     thumbprint: account?.thumbprint ?? '',

@@ -5,11 +5,13 @@ import { parseMount } from '../../opts/mount.ts';
 import { parseNetwork } from '../../opts/network.ts';
 import { parsePublish } from '../../opts/publish.ts';
 import { parseGenericResource, parseHost, parsePreference, parseUlimit } from '../../opts/resources.ts';
+import { RULE_FLAGS } from './domain_rules.ts';
 import { parseDomains } from './domains.ts';
 import { SHARED_FLAGS } from './flags.ts';
 
 export const CREATE_FLAGS = {
   ...SHARED_FLAGS,
+  ...RULE_FLAGS,
   build: text('Build IMAGE from this folder or git repository first', undefined, 'path'),
   'cap-add': list('Add Linux capabilities'),
   'cap-drop': list('Drop Linux capabilities'),

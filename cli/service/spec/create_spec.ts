@@ -6,6 +6,7 @@ import type { ServiceNetwork } from '../../client/types.ts';
 import { mergeAddresses } from '../../opts/publish.ts';
 import { applyAutoscale } from './autoscale.ts';
 import type { CREATE_FLAGS } from './create_flags.ts';
+import { withRules } from './domain_rules.ts';
 import { withDomains } from './domains.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, type Json, setPath } from './scalars.ts';
@@ -60,7 +61,7 @@ export function buildSpec(flags: Flags, changed: (name: FlagName) => boolean, re
       setPath(spec, path, value);
     }
   }
-  return withDomains(spec, flags.domain, []);
+  return withRules(withDomains(spec, flags.domain, []), flags, changed);
 }
 
 function containerLists(flags: Flags, resolved: Resolved): Record<string, unknown> {

@@ -8,7 +8,8 @@ import {
 } from '../../../shared/api/domain_label.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { CliError, UsageError } from '../../errors.ts';
-import { getPath, type Json } from './scalars.ts';
+import { labelsAt } from './domain_rules.ts';
+import type { Json } from './scalars.ts';
 
 /** For the value of a flag. */
 export function parseDomains(text: string): readonly Domain[] {
@@ -17,10 +18,6 @@ export function parseDomains(text: string): readonly Domain[] {
     throw new UsageError(problem);
   }
   return domains;
-}
-
-function labelsAt(spec: ServiceSpec | Json, path: string): Readonly<Record<string, string>> {
-  return { ...(getPath({ ...spec }, path) as object | undefined) };
 }
 
 function containerLabel(spec: ServiceSpec | Json): string | undefined {
@@ -63,9 +60,11 @@ export function withDomains<T extends ServiceSpec | Json>(
     }
   }
   for (const domain of added) {
-    kept.delete(domainName(domain));
+    // It keeps its place, because redirects lead to the first domain.
+    kept.set(domainName(domain), domain);
   }
-  const label = [...kept.values(), ...added].map(formatDomain).join(',');
+  const twice = added.filter((domain) => kept.get(domainName(domain))?.port !== domain.port);
+  const label = [...kept.values(), ...twice].map(formatDomain).join(',');
   const { [DOMAIN_LABEL]: _, ...others } = labelsAt(spec, 'Labels');
   return { ...spec, Labels: label || containerLabel(spec) ? { ...others, [DOMAIN_LABEL]: label } : others };
 }

@@ -6,11 +6,13 @@ import { parseMount } from '../../opts/mount.ts';
 import { parseNetwork } from '../../opts/network.ts';
 import { parsePublish } from '../../opts/publish.ts';
 import { parseGenericResource, parseHost, parsePreference, parseUlimit } from '../../opts/resources.ts';
+import { RULE_FLAGS } from './domain_rules.ts';
 import { parseDomains } from './domains.ts';
 import { SHARED_FLAGS } from './flags.ts';
 
 export const UPDATE_FLAGS = {
   ...SHARED_FLAGS,
+  ...RULE_FLAGS,
   args: text('Service command args', undefined, 'command'),
   build: text('Build the image again from this folder or git repository first', undefined, 'path'),
   'cap-add': list('Add Linux capabilities'),
@@ -33,6 +35,7 @@ export const UPDATE_FLAGS = {
   'dns-search-rm': list('Remove a DNS search domain'),
   'domain-add': listOf('Add a domain, or change its port (HOST[/PATH][:PORT])', parseDomains, 'domain'),
   'domain-rm': listOf('Remove a domain (HOST[/PATH])', parseDomains, 'domain'),
+  'domain-rule-rm': list('Remove a rule of the domains, such as login, allow or header.NAME', undefined, 'rule'),
   'env-add': list('Add or update an environment variable'),
   'env-rm': list('Remove an environment variable'),
   force: toggle('Force update even if no changes require it'),

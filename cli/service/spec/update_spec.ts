@@ -14,6 +14,7 @@ import { mergeAddresses } from '../../opts/publish.ts';
 import { shellWords } from '../../opts/resources.ts';
 import { applyAutoscale } from './autoscale.ts';
 import { capability } from './create_spec.ts';
+import { withRules } from './domain_rules.ts';
 import { withDomains } from './domains.ts';
 import type { PinnedImage } from './resolve.ts';
 import { applyScalars, getPath, type Json, setPath } from './scalars.ts';
@@ -61,7 +62,8 @@ export function updateSpec(
   applyTexts(spec, flags, resolved.env);
   applyObjects(spec, flags, resolved);
   applyCapabilities(spec, flags);
-  return withDomains(spec, flags['domain-add'], flags['domain-rm']);
+  const routed = withDomains(spec, flags['domain-add'], flags['domain-rm']);
+  return withRules(routed, flags, changed, flags['domain-rule-rm']);
 }
 
 /** A network that the same update leaves may be joined anew, with other aliases for example. */

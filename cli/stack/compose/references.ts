@@ -1,4 +1,6 @@
 // What a service names of the rest of its project.
+import { readRules, type RulesReading } from '../../../shared/api/domain_rule_labels.ts';
+import { ruleLabel } from '../../../shared/api/domain_rule_names.ts';
 import type { Service } from './project.ts';
 import type { KeyPath } from './tree.ts';
 
@@ -43,5 +45,26 @@ export function referencesOf(service: Service): readonly Reference[] {
   for (const [index, { source }] of service.build?.secrets?.entries() ?? []) {
     add('secrets', source, 'build', 'secrets', index, 'source');
   }
+  for (const { kind, key, rule } of domainDataOf(service)) {
+    add(`${kind}s`, key, ...labelPath(service, ruleLabel(rule)));
+  }
   return references;
+}
+
+export function domainRulesOf({ deploy, labels }: Service): RulesReading {
+  return readRules(deploy?.labels ?? {}, labels);
+}
+
+/** The secret of the login and the config of the page. No container gets them. */
+export function domainDataOf(service: Service) {
+  const { login, page } = domainRulesOf(service).rules;
+  const all = [
+    { kind: 'secret', rule: 'login', key: login },
+    { kind: 'config', rule: 'page', key: page },
+  ] as const;
+  return all.filter(({ key }) => key !== '');
+}
+
+export function labelPath({ deploy }: Service, label: string): KeyPath {
+  return deploy?.labels?.[label] === undefined ? ['labels', label] : ['deploy', 'labels', label];
 }

@@ -1,6 +1,5 @@
 // Makes the job of a one-off command from the spec of a service. It has the service's image, environment, secrets, networks
 // and data, and nothing by which a client could reach it in place of the service. Pure.
-import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import { DETACHED_LABEL, ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
 import { archiveTarget, FILES_LABEL } from '../../../shared/api/shipped_files.ts';
 import { COMPOSE_LABEL, SERVICE_KEY_LABEL } from '../../../shared/api/stack_labels.ts';
@@ -18,6 +17,7 @@ import {
 } from '../model.ts';
 import { mergedArchive } from '../plan/files.ts';
 import { newestFirst } from '../plan/tasks.ts';
+import { isDomainLabel } from '../specs/domains.ts';
 import { asTemplate, defined } from '../specs/subject.ts';
 
 /** With `-run-` and the id, the 63 characters that a name may have, less three for the number of a secret. */
@@ -102,7 +102,7 @@ function containerOf(blueprint: ServiceSpec, wish: OneOffWish): ContainerSpec {
     }),
     Labels: only(
       container.Labels,
-      (key) => OWN_LABEL.test(key) && !SERVING_LABEL.test(key) && key !== DOMAIN_LABEL,
+      (key) => OWN_LABEL.test(key) && !SERVING_LABEL.test(key) && !isDomainLabel(key),
     ),
     Env: [...(container.Env ?? []).filter((line) => !given.has(nameOf(line))), ...wish.env.map(asTemplate)],
     Mounts: mountsOf(blueprint).map((mount) => ({

@@ -9,6 +9,7 @@ import { CliError, messageOf } from '../../errors.ts';
 import { ComposeError } from '../compose/errors.ts';
 import type { LoadedProject } from '../compose/load.ts';
 import type { Config } from '../compose/project.ts';
+import { domainDataOf } from '../compose/references.ts';
 import {
   type ClusterState,
   DATA_KINDS,
@@ -104,9 +105,12 @@ export function readDeclared(loaded: LoadedProject, owner: Owner): DeclaredData 
   const payloads: Payload[] = [];
   for (const kind of DATA_KINDS) {
     const used = new Set(
-      Object.values(loaded.project.services)
-        .flatMap((one) => one[`${kind}s`] ?? [])
-        .map(({ source }) => source),
+      Object.values(loaded.project.services).flatMap((service) => [
+        ...(service[`${kind}s`] ?? []).map(({ source }) => source),
+        ...domainDataOf(service)
+          .filter((one) => one.kind === kind)
+          .map(({ key }) => key),
+      ]),
     );
     for (const [key, declared] of Object.entries<Config>(loaded.project[`${kind}s`] ?? {})) {
       const { name, external, labels = {}, template_driver: templating } = declared;

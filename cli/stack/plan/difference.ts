@@ -2,6 +2,9 @@
 // may stand anywhere in a compose file. Pure.
 import { isDeepStrictEqual } from 'node:util';
 import { DOMAIN_LABEL, formatDomain } from '../../../shared/api/domain_label.ts';
+import { readRules } from '../../../shared/api/domain_rule_labels.ts';
+import { RULE_PREFIX } from '../../../shared/api/domain_rule_names.ts';
+import { shownRules } from '../../../shared/api/domain_rule_text.ts';
 import { addressesOf } from '../../../shared/api/port_address.ts';
 import {
   archiveTarget,
@@ -12,6 +15,7 @@ import {
 import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import { IMAGE_PATHS_LABEL } from '../../../shared/api/stack_names.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
+import { rulesOf } from '../../service/spec/domain_rules.ts';
 import { domainsOf } from '../../service/spec/domains.ts';
 import { specDifference } from '../../service/spec/spec_difference.ts';
 import { IMAGE_ID_LABEL, IMAGE_LABEL, isStopped, mountsOf, volumeLabels, without } from '../model.ts';
@@ -112,6 +116,7 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
     Job: spec.Mode?.ReplicatedJob,
     Ports: spec.EndpointSpec?.Ports,
     Domains: domainsOf(spec),
+    DomainRules: { Labels: shownRules(rulesOf(spec).rules) },
     EndpointMode: spec.EndpointSpec?.Mode ?? 'vip',
     UpdateConfig: spec.UpdateConfig,
     RollbackConfig: spec.RollbackConfig,
@@ -121,7 +126,8 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
 }
 
 function ownLabels({ Labels }: ServiceSpec) {
-  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL, STOPPED_LABEL].reduce(
+  const rules = Object.keys(shownRules(readRules(Labels ?? {}).rules)).map((name) => RULE_PREFIX + name);
+  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL, STOPPED_LABEL, ...rules].reduce(
     without,
     Labels ?? {},
   );
@@ -154,6 +160,8 @@ function entriesOf(spec: ServiceSpec, field: string): ReadonlyMap<string, unknow
       return by(spec.EndpointSpec?.Ports, portText);
     case 'Domains':
       return by(domainsOf(spec), formatDomain);
+    case 'DomainRules':
+      return new Map(Object.entries(shownRules(rulesOf(spec).rules)));
     default:
       return undefined;
   }

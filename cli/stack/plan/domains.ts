@@ -1,6 +1,9 @@
-// Finds the domains of a stack that collide with each other or with its ports. Pure.
+// Finds the domains of a stack that collide with each other or with its ports, or that lose their protection. Pure.
 import { type Domain, domainName, ENTRY_PORTS } from '../../../shared/api/domain_label.ts';
+import { ruleLabel } from '../../../shared/api/domain_rule_names.ts';
+import { namesText } from '../../../shared/formats/amount_text.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
+import { rulesOf, withoutLabels } from '../../service/spec/domain_rules.ts';
 import { domainsOf, withDomains } from '../../service/spec/domains.ts';
 import { groupBy } from '../model.ts';
 
@@ -17,7 +20,11 @@ export function publishesEntryPort(spec: ServiceSpec | undefined): boolean {
 }
 
 export function withoutDomains(spec: ServiceSpec): ServiceSpec {
-  return withDomains(spec, [], domainsOf(spec));
+  return reduced(spec, domainsOf(spec), []);
+}
+
+export function redirectedHosts(spec: ServiceSpec | undefined): readonly string[] {
+  return rulesOf(spec).rules.redirectFrom;
 }
 
 export function domainProblems(specs: readonly ServiceSpec[]): readonly string[] {
@@ -28,21 +35,93 @@ export function domainProblems(specs: readonly ServiceSpec[]): readonly string[]
     ];
   }
   const uses = specs.flatMap((spec) => domainsOf(spec).map((domain) => ({ domain, name: spec.Name })));
-  return [...groupBy(uses, ({ domain }) => domainName(domain))]
+  const shared = [...groupBy(uses, ({ domain }) => domainName(domain))]
     .filter(([, users]) => users.length > 1)
     .map(
       ([domain, users]) =>
         `${users.map(({ name }) => name).join(' and ')} have the domain ${domain}: give one of them another host or path`,
     );
+  const owners = domainOwners(specs);
+  const redirected = specs.flatMap((spec) =>
+    redirectedHosts(spec).flatMap((host) =>
+      otherOwners(owners, spec, { host }).map(
+        (other) => `${host} redirects to ${spec.Name}, but ${other} names it too: take it out of one of them`,
+      ),
+    ),
+  );
+  return [...shared, ...redirected];
 }
 
-/** The name of each domain's service. */
-export function domainOwners(specs: readonly ServiceSpec[]): ReadonlyMap<string, string> {
-  return new Map(specs.flatMap((spec) => domainsOf(spec).map((domain) => [domainName(domain), spec.Name])));
+/** A domain, or without a path a host that redirects. That takes all paths of the host. */
+interface Claim {
+  readonly host: string;
+  readonly path?: string;
 }
 
-/** The spec itself, if no other service owns one of its domains. */
-export function withoutDomainsOfOthers(spec: ServiceSpec, owners: ReadonlyMap<string, string>): ServiceSpec {
-  const isOfOther = (domain: Domain) => (owners.get(domainName(domain)) ?? spec.Name) !== spec.Name;
-  return withDomains(spec, [], domainsOf(spec).filter(isOfOther));
+/** By host. */
+export type Owners = ReadonlyMap<string, readonly (Claim & { readonly owner: string })[]>;
+
+export function domainClaims(spec: ServiceSpec | undefined): readonly Claim[] {
+  return [...domainsOf(spec), ...redirectedHosts(spec).map((host) => ({ host }))];
+}
+
+export function domainOwners(specs: readonly ServiceSpec[]): Owners {
+  const claims = specs.flatMap((spec) => domainClaims(spec).map((claim) => ({ ...claim, owner: spec.Name })));
+  return groupBy(claims, ({ host }) => host);
+}
+
+/** The names of the other services with which the claim collides. */
+export function otherOwners(owners: Owners, { Name }: ServiceSpec, { host, path }: Claim): readonly string[] {
+  const rivals = (owners.get(host) ?? []).filter(
+    (other) => other.owner !== Name && (path === undefined || (other.path ?? path) === path),
+  );
+  return [...new Set(rivals.map(({ owner }) => owner))];
+}
+
+/** The spec itself, if no other service owns one of its domains or of the hosts that redirect to it. */
+export function withoutDomainsOfOthers(spec: ServiceSpec, owners: Owners): ServiceSpec {
+  const isOfOther = (claim: Claim) => otherOwners(owners, spec, claim).length > 0;
+  return reduced(
+    spec,
+    domainsOf(spec).filter(isOfOther),
+    redirectedHosts(spec).filter((host) => isOfOther({ host })),
+  );
+}
+
+/** The rules go with the last domain. The redirects go with the first, because browsers remember where they lead. */
+function reduced(spec: ServiceSpec, domains: readonly Domain[], hosts: readonly string[]): ServiceSpec {
+  if (domains.length + hosts.length === 0) {
+    return spec;
+  }
+  const rest = withDomains(spec, [], domains);
+  if (!hasDomains(rest)) {
+    return withoutLabels(rest, Object.keys(rulesOf(spec).labels));
+  }
+  const isSameTarget = domainsOf(rest)[0]?.host === domainsOf(spec)[0]?.host;
+  const kept = isSameTarget ? redirectedHosts(spec).filter((host) => !hosts.includes(host)) : [];
+  const label = ruleLabel('redirect-from');
+  const bare = withoutLabels(rest, [label]);
+  return kept.length === 0 ? bare : { ...bare, Labels: { ...bare.Labels, [label]: kept.join(',') } };
+}
+
+/** Names each domain that loses its login or its allow list, also by a move to another service. */
+export function openingWarnings(before: readonly ServiceSpec[], after: readonly ServiceSpec[]): readonly string[] {
+  const earlier = new Map(
+    before.flatMap((spec) => {
+      const { rules } = rulesOf(spec);
+      return domainsOf(spec).map((domain) => [domainName(domain), rules] as const);
+    }),
+  );
+  return after.flatMap((spec) => {
+    const { login, allowed } = rulesOf(spec).rules;
+    const names = domainsOf(spec).map(domainName);
+    const warning = (rule: string, losers: readonly string[], effect: string) =>
+      losers.length === 0 ? [] : [`this deploy removes the ${rule} of ${namesText(losers)}: ${effect}`];
+    const hadLogin = login === '' ? names.filter((name) => earlier.get(name)?.login) : [];
+    const hadList = allowed.length === 0 ? names.filter((name) => earlier.get(name)?.allowed.length) : [];
+    return [
+      ...warning('login', hadLogin, `${spec.Name} will ask for no password`),
+      ...warning('allow list', hadList, `${spec.Name} will admit every address`),
+    ];
+  });
 }

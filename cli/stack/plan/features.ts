@@ -1,12 +1,19 @@
 // Refuses specs of which a node of an earlier release would run only half. A leader of that release would accept them. Pure.
 import { composeKeysIn } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec, SwarmNode } from '../../client/types.ts';
+import { rulesOf, ruleUpgradeProblem } from '../../service/spec/domain_rules.ts';
 import { hasFeature } from '../model.ts';
 
 export function featureProblems(
   specs: readonly ServiceSpec[],
   nodes: readonly SwarmNode[],
 ): readonly string[] {
+  const ruled = specs.find((spec) => Object.keys(rulesOf(spec).labels).length > 0);
+  const ofRules = ruled && ruleUpgradeProblem(nodes);
+  return [...(ofRules ? [`${ruled.Name}: ${ofRules}`] : []), ...keyProblems(specs, nodes)];
+}
+
+function keyProblems(specs: readonly ServiceSpec[], nodes: readonly SwarmNode[]): readonly string[] {
   const earlier = nodes.find((node) => node.Description?.Hostname && !hasFeature(node, 'compose-keys'));
   if (earlier === undefined) {
     return [];

@@ -1,9 +1,10 @@
 // Says where a deploy leaves a service, a port or a domain without a replica for a while. Pure.
 import { NETWORK_OF_LABEL } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec } from '../../client/types.ts';
+import { rulesOf } from '../../service/spec/domain_rules.ts';
 import { dataMounts, isJob, isScheduled } from '../model.ts';
 import { hasDomains } from './domains.ts';
-import { claimsOf, predecessorsOf } from './order.ts';
+import { claimsOf, fixedPorts, portKey, predecessorsOf } from './order.ts';
 import type { Plan } from './plan.ts';
 import { replacesTasks, type Step } from './step.ts';
 import { hasData, isHome, runsAlone } from './updates.ts';
@@ -11,10 +12,14 @@ import { hasData, isHome, runsAlone } from './updates.ts';
 export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
   const before = [...steps.flatMap(({ stored }) => stored ?? []), ...removedFirst];
   const owners = new Map(before.flatMap(({ Spec }) => claimsOf(Spec).map((claim) => [claim, Spec.Name])));
+  const ports = new Set(steps.flatMap(({ spec }) => fixedPorts(spec)).map(portKey));
+  const lenders = new Set(steps.filter(lendsReplicas).map(({ spec }) => spec.Name));
   return steps.flatMap((step) => {
     const { Name } = step.spec;
     const cause = causeOfGap(step);
-    const taken = claimsOf(step.spec).filter((claim) => (owners.get(claim) ?? Name) !== Name);
+    const taken = claimsOf(step.spec)
+      .filter((claim) => (owners.get(claim) ?? Name) !== Name)
+      .filter((claim) => ports.has(claim) || !lenders.has(owners.get(claim) ?? ''));
     const guests = before.filter(
       ({ Spec }) => Spec.TaskTemplate.ContainerSpec.Labels?.[NETWORK_OF_LABEL] === `service:${Name}`,
     );
@@ -32,6 +37,13 @@ export function gapsOf({ steps, removedFirst }: Plan): readonly string[] {
       ...taken.map((claim) => `${claim} moves from ${owners.get(claim)}, and is down until ${Name} is ready`),
     ];
   });
+}
+
+/** True if the service has tasks that serve a domain until its new owner does. */
+function lendsReplicas(step: Step): boolean {
+  const { login, allowed } = rulesOf(step.spec).rules;
+  const isPublic = hasDomains(step.spec) && login === '' && allowed.length === 0;
+  return !replacesTasks(step) || (isPublic && causeOfGap(step) === undefined);
 }
 
 function causeOfGap(step: Step): string | undefined {

@@ -11,14 +11,18 @@ import {
 } from './domains.ts';
 import { type Change, fixedPorts, portKey } from './order.ts';
 
-/** The stored services that give something up, each with its spec after that. */
-export function handovers(steps: readonly Change[]): readonly Service[] {
+/**
+ * The stored services that give something up, each with its spec after that.
+ * @param removedLast these may have domains, which they serve until the new owners do
+ */
+export function handovers(steps: readonly Change[], removedLast: readonly Service[] = []): readonly Service[] {
   const specs = steps.map(({ spec }) => spec);
   const owners = domainOwners(specs);
   const published = new Set(specs.flatMap(fixedPorts).map(portKey));
   const isRouted = specs.some(hasDomains);
   const isProxied = specs.some(publishesEntryPort);
-  return steps.flatMap(({ spec, stored }) => {
+  const leaving = removedLast.map((stored) => ({ spec: stored.Spec, stored }));
+  return [...steps, ...leaving].flatMap(({ spec, stored }) => {
     if (stored === undefined) {
       return [];
     }

@@ -1,9 +1,7 @@
 // Puts the steps of a deploy in order, and finds the services that stand in each other's way. Pure.
-import { domainName } from '../../../shared/api/domain_label.ts';
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
-import { domainsOf } from '../../service/spec/domains.ts';
 import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
-import { hasDomains, publishesEntryPort } from './domains.ts';
+import { domainClaims, hasDomains, publishesEntryPort } from './domains.ts';
 
 /** Domains share these ports with each other, but not with a service that publishes one. */
 const ENTRY_CLAIM = 'the ports 80 and 443';
@@ -25,7 +23,7 @@ export function fixedPorts(spec: ServiceSpec | undefined): readonly Port[] {
 export function claimsOf(spec: ServiceSpec | undefined): readonly string[] {
   return [
     ...fixedPorts(spec).map(portKey),
-    ...domainsOf(spec).map((domain) => `the domain ${domainName(domain)}`),
+    ...domainClaims(spec).map(({ host, path = '' }) => `the domain ${host}${path}`),
   ];
 }
 
@@ -81,6 +79,16 @@ export function predecessorsOf(steps: readonly Change[], orphans: readonly Servi
     ),
   );
   return new Set(orphans.filter(({ Spec }) => written(Spec).some((name) => taken.has(name))));
+}
+
+/** False for a rival that only has domains to hand over. It can serve them until their new owners do. */
+export function holdsPorts(steps: readonly Change[], { Spec }: Service): boolean {
+  const specs = steps.map(({ spec }) => spec);
+  const wanted = new Set(specs.flatMap(fixedPorts).map(portKey));
+  return (
+    fixedPorts(Spec).some((port) => wanted.has(portKey(port))) ||
+    (specs.some(hasDomains) ? publishesEntryPort(Spec) : hasDomains(Spec))
+  );
 }
 
 /** The services outside the deploy that cannot run beside it, each with the reason. */

@@ -16,12 +16,12 @@ import {
   type WantedStack,
 } from '../model.ts';
 import { type DataPlace, dataPlaces, dataWarnings, hiddenFileWarnings, leftDataWarnings } from './data.ts';
-import { domainProblems } from './domains.ts';
+import { domainProblems, openingWarnings } from './domains.ts';
 import { featureProblems } from './features.ts';
 import type { FileChange } from './files.ts';
 import { lastingRemarks, withLasting } from './lasting.ts';
 import { networkAmong, type PresentNetwork, planNetworks, unusedNetworks } from './networks.ts';
-import { inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
+import { holdsPorts, inOrder, portProblems, predecessorsOf, rivalsOf } from './order.ts';
 import { dataByName, referenceProblems } from './references.ts';
 import { withReruns } from './reruns.ts';
 import { scaleWarnings, type Step, stepOf, withReplicas, withWrittenMode } from './step.ts';
@@ -30,7 +30,7 @@ export interface Plan extends Remarks {
   readonly stack: string;
   /** Each comes after those that it depends on. */
   readonly steps: readonly Step[];
-  /** These hold a port, a domain, a network or data that a step needs. */
+  /** These hold a port, a network or data that a step needs. */
   readonly removedFirst: readonly Service[];
   /** These stay if the deploy fails. */
   readonly removedLast: readonly Service[];
@@ -105,6 +105,10 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     files: [],
     release,
     warnings: [
+      ...openingWarnings(
+        present.map(({ Spec }) => Spec),
+        specs,
+      ),
       ...wanted.warnings,
       ...ofOthers.warnings,
       ...leftDataWarnings([...removedFirst, ...removedLast], staying),
@@ -185,7 +189,7 @@ function planOthers(
   const rivals = rivalsOf(steps, others, isSpared);
   const predecessors = predecessorsOf(steps, orphans);
   const goesFirst = (service: Service) =>
-    rivals.has(service) || predecessors.has(service) || isEvicted(service);
+    (rivals.has(service) && holdsPorts(steps, service)) || predecessors.has(service) || isEvicted(service);
   return {
     removedFirst: removed.filter(goesFirst),
     removedLast: removed.filter((service) => !goesFirst(service)),

@@ -1,8 +1,10 @@
 // A plan for people and for programs. Neither form has a value of a secret or of the environment. Pure.
+import { rulesSummary, shownRules } from '../../../shared/api/domain_rule_text.ts';
 import { shortName } from '../../../shared/api/stack_names.ts';
 import { counted } from '../../../shared/formats/amount_text.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { wrapped } from '../../format/cells.ts';
+import { rulesOf } from '../../service/spec/domain_rules.ts';
 import { addressesOfDomains } from '../../service/spec/domains.ts';
 import { groupBy, isJob, type Remarks } from '../model.ts';
 import type { DataPlace } from './data.ts';
@@ -46,12 +48,14 @@ function entriesOf(plan: Plan): readonly Entry[] {
 }
 
 function outline(spec: ServiceSpec): readonly string[] {
+  const rules = rulesSummary(shownRules(rulesOf(spec).rules));
   const replicas = spec.Mode?.Replicated?.Replicas ?? 1;
   return [
     imageText(spec),
     ...(replicas === 1 ? [] : [counted(replicas, 'replica')]),
     ...(spec.EndpointSpec?.Ports ?? []).map(portText),
     ...addressesOfDomains(spec),
+    ...(rules === '' ? [] : [`rules: ${rules}`]),
   ];
 }
 

@@ -1,4 +1,5 @@
 // Lets the leader check each service of a plan before anything changes. It leaves out what only earlier steps make possible.
+import { ruleLabel } from '../../../shared/api/domain_rule_names.ts';
 import { VIRTUAL_IPS_LABEL } from '../../../shared/api/stack_labels.ts';
 import { ApiError, type Client } from '../../client/client.ts';
 import { atNewestVersion } from '../../client/out_of_sequence.ts';
@@ -31,6 +32,11 @@ import { hasNewImage, idsIn, requestOf } from './request.ts';
 /** Ends the name under which a service is tried beside itself. */
 const TWIN = 'skein-twin';
 
+const DATA_RULES = [
+  ['secret', ruleLabel('login')],
+  ['config', ruleLabel('page')],
+] as const;
+
 type ObstacleKind = 'passing' | 'data' | 'no-room' | 'no-node';
 
 interface Forecast {
@@ -61,12 +67,15 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     const Ports = spec.EndpointSpec?.Ports?.filter((port) => !isOwn(port)) ?? [];
     const isWhole = Networks.length === spec.TaskTemplate.Networks?.length && !changesMode(step);
     const labels = isWhole ? (spec.Labels ?? {}) : without(spec.Labels, VIRTUAL_IPS_LABEL);
+    // The secret of a login and the config of a page may come only with the deploy. The plan has checked them.
+    const unsent = DATA_RULES.filter(([kind, label]) => !ids.has(`${kind} ${labels[label]}`));
+    const ready = unsent.map(([, label]) => label).reduce(without, labels);
     return {
       ...spec,
       Name: changesMode(step) ? twin : spec.Name,
       Labels: dependenciesOf(spec, updated).some(({ name }) => updated.has(name))
-        ? without(labels, DEPENDS_ON_LABEL)
-        : labels,
+        ? without(ready, DEPENDS_ON_LABEL)
+        : ready,
       TaskTemplate: { ...spec.TaskTemplate, Networks },
       EndpointSpec: { ...spec.EndpointSpec, Ports },
     };

@@ -111,7 +111,7 @@ async function changesOf(context: Sender, { plan, withRegistryAuth }: Submission
     RemovedFirst: [...plan.removedFirst, ...evicted].map(({ ID }) => ID),
     DisplacedNetworks: plan.displacedNetworks.map(({ Id }) => Id),
     Networks: plan.networks,
-    Handovers: handovers(plan.steps)
+    Handovers: handovers(plan.steps, plan.removedLast)
       .filter(({ Spec }) => !networkAmong(plan.displacedNetworks, Spec))
       .map(({ ID, Spec }) => ({ Action: 'update', ID, Spec })),
     Services: services,

@@ -1,9 +1,9 @@
 // Translates the keys of a service that describe its process. Pure.
-import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec, FileReference, Ulimit } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
-import { type DataKind, type Labels, STACK_LABEL, without } from '../model.ts';
+import { type DataKind, type Labels, STACK_LABEL } from '../model.ts';
 import { devicesOf } from './devices.ts';
+import { isDomainLabel } from './domains.ts';
 import { hookLabels } from './hooks.ts';
 import type { Storage } from './mounts.ts';
 import { asTemplate, defined, nanoseconds, type Subject } from './subject.ts';
@@ -16,7 +16,7 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
     ...commandOf(subject),
     ...defined({
       Labels: {
-        ...without(service.labels, DOMAIN_LABEL),
+        ...Object.fromEntries(Object.entries(service.labels ?? {}).filter(([label]) => !isDomainLabel(label))),
         ...privilegeLabels(subject),
         ...hookLabels(subject),
         ...storage.labels,

@@ -1,16 +1,48 @@
-// Finds the domains of a service in its file. They become a label of the service, so that a change replaces no task. Pure.
+// Finds the domains of a service and their rules in its file. They become labels of the service, so that a change replaces
+// no task. Pure.
 import { DOMAIN_LABEL, readDomains } from '../../../shared/api/domain_label.ts';
+import { readPage, readUsers } from '../../../shared/api/domain_rule_data.ts';
+import { meantLabel, ruleLabel } from '../../../shared/api/domain_rule_names.ts';
+import { domainDataOf, domainRulesOf, labelPath } from '../compose/references.ts';
+import type { Labels } from '../model.ts';
 import type { Subject } from './subject.ts';
 
-export function domainLabel({ service, refuse }: Subject): string | undefined {
-  const [own, ofContainer] = [service.deploy?.labels?.[DOMAIN_LABEL], service.labels?.[DOMAIN_LABEL]];
-  if (own !== undefined && ofContainer !== undefined && own !== ofContainer) {
-    refuse(['labels', DOMAIN_LABEL], 'it differs from the one under deploy.labels: keep one, with commas');
+export function isDomainLabel(key: string): boolean {
+  return meantLabel(key) !== undefined;
+}
+
+export function domainLabels(subject: Subject): Labels {
+  const { service, refuse } = subject;
+  const own = service.deploy?.labels ?? {};
+  const written = Object.entries({ ...service.labels, ...own }).filter(([key]) => isDomainLabel(key));
+  for (const [key, value] of written) {
+    if ((service.labels?.[key] ?? value) !== value) {
+      const advice = key === DOMAIN_LABEL ? 'keep one, with commas' : 'keep one';
+      refuse(['labels', key], `it differs from the one under deploy.labels: ${advice}`);
+    }
   }
-  const label = own ?? ofContainer;
-  const { problem } = readDomains(label ?? '');
+  const labels = Object.fromEntries(written);
+  const { problem } = readDomains(labels[DOMAIN_LABEL] ?? '');
   if (problem !== undefined) {
-    refuse([...(own === undefined ? [] : ['deploy']), 'labels', DOMAIN_LABEL], problem);
+    refuse(labelPath(service, DOMAIN_LABEL), problem);
   }
-  return label;
+  for (const { label, text } of domainRulesOf(service).problems) {
+    refuse(labelPath(service, label), text);
+  }
+  return { ...labels, ...dataLabels(subject) };
+}
+
+/** The file has the keys of the secret and of the config. The cluster knows each by a name that tells its content. */
+function dataLabels({ service, sources: { declared }, refuse }: Subject): Labels {
+  const entries = domainDataOf(service).map(({ kind, key, rule }) => {
+    const name = declared.names.get(`${kind} ${key}`) ?? key;
+    const payload = declared.payloads.find((one) => one.kind === kind && one.name === name);
+    const read = kind === 'secret' ? readUsers : readPage;
+    const problem = payload?.templating ? 'it is empty, or a template' : payload && read(payload.data).problem;
+    if (problem !== undefined) {
+      refuse(labelPath(service, ruleLabel(rule)), `${kind} ${key} cannot serve as a ${rule}: ${problem}`);
+    }
+    return [ruleLabel(rule), name];
+  });
+  return Object.fromEntries(entries);
 }

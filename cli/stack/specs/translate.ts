@@ -1,6 +1,5 @@
 // Translates a project into the specs of a stack. Pure: files and images were looked at before.
 import { posix } from 'node:path';
-import { DOMAIN_LABEL } from '../../../shared/api/domain_label.ts';
 import {
   COMPOSE_LABEL,
   CONTAINER_NAME_LABEL,
@@ -29,7 +28,7 @@ import {
   withMounts,
 } from '../model.ts';
 import { containerOf } from './container.ts';
-import { domainLabel } from './domains.ts';
+import { domainLabels } from './domains.ts';
 import { withHome } from './homes.ts';
 import { Mounts, type Storage } from './mounts.ts';
 import { attachmentsOf, fixedAddresses, networksOf, portsOf } from './networks.ts';
@@ -98,13 +97,13 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
     Name,
     Labels: {
       ...service.deploy?.labels,
+      ...domainLabels(subject),
       ...defined({
         [STACK_LABEL]: stack,
         [COMPOSE_LABEL]: 'true',
         [IMAGE_LABEL]: service.image ?? image?.reference,
         [IMAGE_ID_LABEL]: image?.id,
         [DEPENDS_ON_LABEL]: relations.orderLabel(key),
-        [DOMAIN_LABEL]: domainLabel(subject),
         [SERVICE_KEY_LABEL]: shortName(stack, Name) === key ? undefined : key,
         [CONTAINER_NAME_LABEL]: service.container_name,
         [VIRTUAL_IPS_LABEL]:

@@ -18,7 +18,7 @@ import { checkCertificateRelease, checkNotServed } from './certificates.ts';
 import { pruneVersions, requireOriginal, shownData } from './data_versions.ts';
 import { inUse, invalid, nameTaken, notSupported, outOfSequence } from '../errors.ts';
 import { compileFilters, type FilterRules, idRule, labelRule } from '../filters.ts';
-import { checkRuleContent } from '../checks/domain_rules.ts';
+import { checkRuleContent, ruleUsers } from '../checks/domain_rules.ts';
 import { checkDataName, checkLabels } from '../checks/names.ts';
 import { resolve } from '../reference.ts';
 
@@ -191,7 +191,7 @@ export function updateData(
 
 export function removeData(tx: WriteTransaction, { table, usedBy }: DataNoun<DataTable>, ref: string): void {
   const object = requireOriginal(table, resolve(tx, table, ref));
-  const using = [...usedBy(tx, object.id), ...tx.servicesByRuleData(table, object.spec.name)];
+  const using = [...usedBy(tx, object.id), ...ruleUsers(tx, table, object.spec.name)];
   const users = [...new Set(using.map((service) => service.spec.name))];
   if (users.length > 0) {
     const services = users.length === 1 ? 'service' : 'services';

@@ -4,11 +4,11 @@ import { ruleLabel } from '../../../shared/api/domain_rule_names.ts';
 import { PROXY_PROTOCOL_LABEL, readFront, TRUSTED_PROXIES_LABEL } from '../../../shared/api/front_labels.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import type { Labels } from '../../../shared/model/meta.ts';
-import { namedByDomains, rulesOf } from '../../../shared/model/networks/domains.ts';
+import { ruleDataNames, rulesOf } from '../../../shared/model/networks/domains.ts';
 import type { ConfigSpec, DataKind } from '../../../shared/model/secret.ts';
-import type { ServiceSpec } from '../../../shared/model/service.ts';
+import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { ReadView } from '../../store/api.ts';
-import { contentProblem, namedData } from '../../store/domain_rules.ts';
+import { contentProblem, ruleData } from '../../store/domain_rules.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { invalid, notSupported } from '../errors.ts';
 import { checkParts, type PartCheck } from './changed_parts.ts';
@@ -27,22 +27,33 @@ export function domainRuleChecks(view: ReadView): readonly PartCheck<ServiceSpec
 /** Refuses only a name that the service does not have now. So a rollback is checked too. */
 export function checkRuleData(view: ReadView, spec: ServiceSpec, before: ServiceSpec | undefined): void {
   for (const kind of ['secret', 'config'] as const) {
-    const held = before ? namedByDomains(before)[`${kind}s`] : [];
-    for (const name of namedByDomains(spec)[`${kind}s`].filter((one) => !held.includes(one))) {
-      const data = namedData(view, kind, name);
-      const problem = data
-        ? contentProblem(kind, data)
-        : `there is no ${kind} ${name}: create it with "skein ${kind} create ${name} FILE"`;
-      if (problem !== undefined) {
-        throw invalid(`label ${ruleLabel(kind === 'secret' ? 'login' : 'page')}: ${problem}`);
-      }
+    const name = ruleDataNames(spec, kind).at(-1);
+    if (name === undefined || name === (before && ruleDataNames(before, kind).at(-1))) {
+      continue;
+    }
+    const data = ruleData(view, spec, kind);
+    const problem = data
+      ? contentProblem(kind, data)
+      : `there is no ${kind} ${name}: create it with "skein ${kind} create ${name} FILE"`;
+    if (problem !== undefined) {
+      throw invalid(`label ${ruleLabel(kind === 'secret' ? 'login' : 'page')}: ${problem}`);
     }
   }
 }
 
+/** The services whose rules use the secret or config of this name, or would if it existed. */
+export function ruleUsers(view: ReadView, kind: DataKind, name: string): readonly Service[] {
+  return view
+    .servicesByRuleData(kind, name)
+    .filter(
+      ({ spec }) =>
+        ruleDataNames(spec, kind).find((one) => one === name || view.byName(kind, one).length > 0) === name,
+    );
+}
+
 /** For new content of a secret or a config. */
 export function checkRuleContent(view: ReadView, kind: DataKind, spec: ConfigSpec): void {
-  const [user] = view.servicesByRuleData(kind, spec.name);
+  const [user] = ruleUsers(view, kind, spec.name);
   const problem = user && contentProblem(kind, spec);
   if (user !== undefined && problem !== undefined) {
     throw invalid(`${problem} (service ${user.spec.name} uses it)`);

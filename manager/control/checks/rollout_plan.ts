@@ -64,11 +64,13 @@ export function checkedPlan(view: ReadView, stack: string, wish: RolloutWish): R
     naming(`network ${spec.name}`, () => checkNewNetwork(view, spec));
   }
   const replaced = new Set(wish.services.filter(({ action }) => action === 'replace').map(({ id }) => id));
+  // A giver serves its earlier domains until their takers do.
+  const givers = new Set(wish.handovers.map(({ id }) => id));
   const displaced = wish.displacedNetworks.map((id) => view.get('network', id)?.spec);
   return {
     ...wish,
     servicesBefore: touched
-      .filter(({ id }) => wish.rollsBackOnFailure || replaced.has(id))
+      .filter(({ id }) => wish.rollsBackOnFailure || replaced.has(id) || givers.has(id))
       .map(({ spec }) => withNetworkNames(view, spec)),
     networksBefore: displaced.filter((spec) => spec !== undefined),
   };

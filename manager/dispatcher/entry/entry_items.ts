@@ -10,17 +10,24 @@ import type { EntryItem, RoutedService } from '../../../shared/model/networks/en
 import { isUp } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
+import type { Stack } from '../../../shared/model/stack.ts';
 import { acmeThumbprint, managersKnowChallenges, servedPem } from '../../certificates/served.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
+import { loansOf } from '../../store/domain_loans.ts';
 import { isEntryNode, redirectersOf, rivalsFor } from '../../store/routes.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
-import { routedService } from './routed_service.ts';
+import { lentService, partingService, routedService } from './routed_service.ts';
 
 const ACCOUNT_ID = 'account';
 const FRONT_ID = 'front';
 const NO_NODES: ReadonlySet<Id> = new Set();
 
 const frontOf = memo((labels: Labels) => readFront(labels).front);
+
+const hostsOf = memo(
+  ({ groups, redirects = [] }: RoutedService) =>
+    new Set([...groups.flatMap(({ names }) => names), ...redirects].map(({ host }) => host)),
+);
 
 export interface EntryItemsDependencies {
   readonly store: { readonly view: ReadView };
@@ -41,6 +48,10 @@ export class EntryItems {
   private readonly releases = new Map<Id, Set<Id>>();
   /** Of the open challenges, by host. */
   private readonly tokens = new Map<string, string>();
+  /** The items by which each service lends its replicas. */
+  private readonly lent = new Map<Id, readonly RoutedService[]>();
+  /** Services without domains whose tasks may still have requests. */
+  private readonly parting = new Set<Id>();
   private readonly avoided = new Set<Id>();
   private readonly stale = { services: new Set<Id>(), hosts: new Set<string>(), nodes: new Set<Id>() };
 
@@ -74,16 +85,20 @@ export class EntryItems {
     for (const taskId of taskIds) {
       this.releases.get(taskId)?.add(nodeId);
     }
+    this.markParting();
   }
 
   /** True when no proxy uses the stopping task. A node without a session counts, because its proxy serves on. */
   isReleased(taskId: Id): boolean {
+    return this.releases.has(taskId)
+      ? this.haveAllReleased(taskId)
+      : !this.stale.services.has(this.view.get('task', taskId)?.serviceId ?? '');
+  }
+
+  private haveAllReleased(taskId: Id): boolean {
     const released = this.releases.get(taskId);
-    if (released === undefined) {
-      return !this.stale.services.has(this.view.get('task', taskId)?.serviceId ?? '');
-    }
     for (const nodeId of this.nodeIds) {
-      if (!released.has(nodeId) && !this.avoided.has(nodeId) && isUp(this.view.get('node', nodeId))) {
+      if (!released?.has(nodeId) && !this.avoided.has(nodeId) && isUp(this.view.get('node', nodeId))) {
         return false;
       }
     }
@@ -100,14 +115,18 @@ export class EntryItems {
       this.avoided.delete(nodeId);
     }
     this.markServicesOn(nodeId);
+    this.markParting();
   }
 
   markAll(): void {
     for (const service of this.view.servicesWithDomains()) {
       this.markDomains(service);
     }
+    for (const stack of this.view.all('stack')) {
+      this.markGivers(stack);
+    }
     for (const item of this.items.values()) {
-      if (item.kind === 'service') {
+      if (item.kind === 'service' && !item.isLent) {
         this.stale.services.add(item.id);
       } else if (item.kind === 'certificate') {
         this.stale.hosts.add(item.host);
@@ -119,6 +138,7 @@ export class EntryItems {
   follow(change: StoreChange): void {
     if (change.table === 'service') {
       this.markDomains(change.object);
+      this.markService(change.object.id);
       if (change.action === 'update') {
         this.markDomains(change.previous);
       }
@@ -152,9 +172,17 @@ export class EntryItems {
       case 'node':
         this.stale.nodes.add(change.object.id);
         this.markServicesOn(change.object.id);
+        this.markParting();
         return;
       case 'cluster':
         this.markNodes();
+        this.markParting();
+        return;
+      case 'stack':
+        this.markGivers(change.object);
+        for (const giverId of this.lent.keys()) {
+          this.stale.services.add(giverId);
+        }
         return;
       case 'secret':
       case 'config':
@@ -185,6 +213,18 @@ export class EntryItems {
     }
   }
 
+  private markGivers({ plan }: Stack): void {
+    for (const { id } of plan?.handovers ?? []) {
+      this.stale.services.add(id);
+    }
+  }
+
+  private markParting(): void {
+    for (const serviceId of this.parting) {
+      this.stale.services.add(serviceId);
+    }
+  }
+
   private markService(serviceId: Id): void {
     if (this.items.has(serviceId)) {
       this.stale.services.add(serviceId);
@@ -207,8 +247,12 @@ export class EntryItems {
     const service = this.view.get('service', serviceId);
     const known = this.items.get(serviceId);
     const before = known?.kind === 'service' ? known : undefined;
+    const isLending = this.buildLoans(serviceId, service);
+    this.parting.delete(serviceId);
     const after =
-      service && hasDomains(service.spec) ? routedService(this.view, service, this.avoided) : undefined;
+      service && (isLending || hasDomains(service.spec))
+        ? routedService(this.view, service, this.avoided)
+        : before && this.partingItem(before);
     this.put(serviceId, after);
     this.countNetworks(after, 1);
     this.countNetworks(before, -1);
@@ -221,6 +265,39 @@ export class EntryItems {
     for (const taskId of leaving) {
       this.releases.set(taskId, this.releases.get(taskId) ?? new Set());
     }
+  }
+
+  /** Undefined once no proxy has a request at the service's tasks. */
+  private partingItem(before: RoutedService): RoutedService | undefined {
+    const item = partingService(this.view, before);
+    if (item.leaving.every(({ taskId }) => this.haveAllReleased(taskId))) {
+      return undefined;
+    }
+    this.parting.add(item.id);
+    return item;
+  }
+
+  /** @returns whether the service lends anything */
+  private buildLoans(serviceId: Id, service: Service | undefined): boolean {
+    const before = this.lent.get(serviceId) ?? [];
+    const after = service
+      ? loansOf(this.view, service).map((loan) => lentService(this.view, service, loan, this.avoided))
+      : [];
+    for (const item of [...before, ...after]) {
+      this.put(
+        item.id,
+        after.find(({ id }) => id === item.id),
+      );
+      for (const host of hostsOf(item)) {
+        this.stale.hosts.add(host);
+      }
+    }
+    if (after.length === 0) {
+      this.lent.delete(serviceId);
+    } else {
+      this.lent.set(serviceId, after);
+    }
+    return after.length > 0;
   }
 
   private countNetworks(service: RoutedService | undefined, step: number): void {
@@ -241,7 +318,10 @@ export class EntryItems {
 
   private buildCertificate(host: string): void {
     const id = `certificate ${host}`;
-    const pem = this.view.servicesByHost(host).length > 0 ? servedPem(this.view, host) : undefined;
+    const isServed =
+      this.view.servicesByHost(host).length > 0 ||
+      [...this.lent.values()].flat().some((item) => hostsOf(item).has(host));
+    const pem = isServed ? servedPem(this.view, host) : undefined;
     this.put(id, pem === undefined ? undefined : { kind: 'certificate', id, host, pem });
     const token = pem === undefined ? undefined : this.view.get('certificate', host)?.order?.token;
     if (token === undefined) {

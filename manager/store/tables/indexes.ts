@@ -2,7 +2,7 @@
 // transaction finds its own writes too.
 import { domainName } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
-import { domainsOf, hasDomains, namedByDomains } from '../../../shared/model/networks/domains.ts';
+import { domainsOf, hasDomains, namedByDomains, ruleDataNames } from '../../../shared/model/networks/domains.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { isSettled } from '../../../shared/model/operation.ts';
@@ -64,13 +64,13 @@ export const INDEXES: TableIndexes = {
       ...containersOf(service)
         .flatMap(({ secrets }) => secrets)
         .map((reference) => reference.originalId ?? reference.secretId),
-      ...namedByDomains(service.spec).secrets.map(ruleDataKey),
+      ...ruleDataNames(service.spec, 'secret').map(ruleDataKey),
     ],
     config: (service) => [
       ...containersOf(service)
         .flatMap(({ configs }) => configs)
         .map((reference) => reference.originalId ?? reference.configId),
-      ...namedByDomains(service.spec).configs.map(ruleDataKey),
+      ...ruleDataNames(service.spec, 'config').map(ruleDataKey),
     ],
   },
   task: {

@@ -1,8 +1,13 @@
 // The domains of a service with their rules, and the port at which each of its tasks serves them.
 import { type Domain, DOMAIN_LABEL, domainName, readDomains } from '../../api/domain_label.ts';
 import { readRules, type RulesReading } from '../../api/domain_rule_labels.ts';
+import { isRuleLabel } from '../../api/domain_rule_names.ts';
+import { COMPOSE_LABEL } from '../../api/stack_labels.ts';
 import { memo, memoOfText, memoWith } from '../../memo.ts';
+import type { ContainerSpec } from '../container.ts';
+import { STACK_LABEL } from '../dependency.ts';
 import { same } from '../same.ts';
+import type { DataKind } from '../secret.ts';
 import type { Service, ServiceSpec } from '../service.ts';
 import type { ContainerTask } from '../task.ts';
 
@@ -55,6 +60,31 @@ export function namedByDomains(
   };
 }
 
+/**
+ * The names under which the login's secret or the page's config may exist. The first one that does counts.
+ * `docker stack deploy` puts the stack's name before a secret's key, and leaves the label as it is.
+ */
+export function ruleDataNames(spec: Labelled, kind: DataKind): readonly string[] {
+  const name = rulesOf(spec).rules[kind === 'secret' ? 'login' : 'page'];
+  const stack = spec.labels[COMPOSE_LABEL] === undefined ? spec.labels[STACK_LABEL] : undefined;
+  if (name === '') {
+    return [];
+  }
+  return stack === undefined ? [name] : [`${stack}_${name}`, name];
+}
+
+/** A rule means nothing to the container that carries its label. So its change replaces no task. */
+export const withoutRules = memo((container: ContainerSpec): ContainerSpec => {
+  const labels = Object.entries(container.labels);
+  return labels.some(([key]) => isRuleLabel(key))
+    ? { ...container, labels: Object.fromEntries(labels.filter(([key]) => !isRuleLabel(key))) }
+    : container;
+});
+
+export function sameContainer(one: ContainerSpec, other: ContainerSpec): boolean {
+  return same(withoutRules(one), withoutRules(other));
+}
+
 /** True if a proxy that knows no rules would admit people whom the labels keep out. */
 export function isProtected(spec: Labelled): boolean {
   const { rules, problems } = rulesOf(spec);
@@ -71,7 +101,7 @@ export function firstSpecOf({ labels, spec }: ContainerTask): Labelled {
  * corrected label holds at once, while a task that an update will replace keeps its old port.
  */
 export function portsOfTask({ spec, hold, previousSpec }: Service, task: ContainerTask): readonly number[] {
-  const own = [spec, hold?.spec, previousSpec].find((one) => same(one?.task.container, task.spec.container));
+  const own = [spec, hold?.spec, previousSpec].find((one) => one && sameContainer(one.task.container, task.spec.container));
   const ports = portsByName(domainsOf(own ?? firstSpecOf(task)));
   return domainsOf(spec).map(
     (domain) => (ports.get(domainName(domain)) ?? domain.port) || (task.status.exposedPort ?? 0),

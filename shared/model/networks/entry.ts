@@ -30,6 +30,8 @@ export interface RoutedService {
   readonly id: Id;
   readonly name: string;
   readonly groups: readonly RouteGroup[];
+  /** A deploy moves these names to another service. They count only while that one does not serve them. */
+  readonly isLent?: true;
   /** Absent: `NO_RULES`. */
   readonly rules?: DomainRules;
   /** Absent: none. */

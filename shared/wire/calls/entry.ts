@@ -9,7 +9,7 @@ const codec = messages.message('EntryItem');
 
 type WireService = NonNullable<ReturnType<typeof codec.decode>['service']>;
 
-const NO_SERVICE = { name: '', groups: [], rules: undefined, networkIds: [], leaving: [] };
+const NO_SERVICE = { name: '', groups: [], lentGroups: [], rules: undefined, networkIds: [], leaving: [] };
 
 /** Encodes an item once, although many nodes get it. */
 export const entryItemToBytes = memo((item: EntryItem) =>
@@ -43,11 +43,9 @@ export function entryItemFromBytes(bytes: Uint8Array): EntryItem {
   return serviceFromWire(id, required(wire.service, 'EntryItem.variant'));
 }
 
-function serviceToWire({ name, groups, rules, redirects = [], networkIds, leaving }: RoutedService) {
+function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds, leaving }: RoutedService) {
   const isGuarded = rules !== undefined && needsRules(rules);
-  return {
-    name,
-    groups: [
+  const all = [
       ...groups.map(({ names, port, replicas }) => ({
         names,
         port,
@@ -62,7 +60,11 @@ function serviceToWire({ name, groups, rules, redirects = [], networkIds, leavin
         guardedReplicas: [],
         redirectTo,
       })),
-    ],
+    ];
+  return {
+    name,
+    groups: isLent ? [] : all,
+    lentGroups: isLent ? all : [],
     rules: rules && {
       ...rules,
       logins: rules.logins && { values: rules.logins },
@@ -75,8 +77,10 @@ function serviceToWire({ name, groups, rules, redirects = [], networkIds, leavin
 
 function serviceFromWire(
   id: string,
-  { name, groups, rules, networkIds, leaving }: WireService,
+  wire: WireService,
 ): RoutedService {
+  const { name, rules, networkIds, leaving } = wire;
+  const groups = [...wire.groups, ...wire.lentGroups];
   const redirects = groups
     .filter(({ redirectTo }) => redirectTo !== '')
     .flatMap(({ names, redirectTo }) => names.map(({ host }) => ({ host, to: redirectTo })));
@@ -84,6 +88,7 @@ function serviceFromWire(
     kind: 'service',
     id,
     name,
+    ...(wire.lentGroups.length > 0 && { isLent: true }),
     groups: groups
       .filter(({ redirectTo }) => redirectTo === '')
       .map((group) => ({

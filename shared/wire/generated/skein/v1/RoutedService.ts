@@ -10,6 +10,7 @@ export interface RoutedService {
   'networkIds'?: (string)[];
   'leaving'?: (_skein_v1_LeavingReplica)[];
   'rules'?: (_skein_v1_RouteRules | null);
+  'lentGroups'?: (_skein_v1_RouteGroup)[];
   '_rules'?: "rules";
 }
 
@@ -19,5 +20,6 @@ export interface RoutedService__Output {
   'networkIds': (string)[];
   'leaving': (_skein_v1_LeavingReplica__Output)[];
   'rules'?: (_skein_v1_RouteRules__Output | null);
+  'lentGroups': (_skein_v1_RouteGroup__Output)[];
   '_rules'?: "rules";
 }
