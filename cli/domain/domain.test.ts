@@ -31,7 +31,9 @@ const FAULT_LINES = '! h1: No HAProxy.\n  Run there: install\n! a.test: No port.
 const CREATE = 'service create --no-resolve-image --domain A.test:80 --domain b.test/api/ web:1';
 
 let daemon: FakeDaemon;
+let Plugins: readonly object[];
 beforeEach(async () => {
+  Plugins = [{ Type: 'Feature', Name: 'domain-rules' }];
   daemon = await FakeDaemon.start();
 });
 afterEach(() => daemon.stop());
@@ -45,7 +47,7 @@ function run(line: string, lists: DomainList[] = [GOOD], columns?: number) {
     'GET /services/web': { json: web },
     'GET /services': { json: [web] },
     'GET /networks': { json: [] },
-    'GET /nodes': { json: [node('h1')] },
+    'GET /nodes': { json: [{ ...node('h1'), Description: { Hostname: 'h1', Engine: { Plugins } } }] },
     'GET /tasks': { json: [task(web, 1, 'running')] },
     ...(lists.length > 0 && {
       'GET /skein/domains': () => ({ json: lists.length > 1 ? lists.shift() : lists[0] }),
@@ -78,9 +80,20 @@ it.each([
 });
 
 it.each([
-  ['--domain-add a.test:81', { 'skein.domain': 'b.test/api,a.test:81' }],
+  ['--domain-add a.test:81', { 'skein.domain': 'a.test:81,b.test/api' }],
   ['--domain-rm A.TEST --domain-add c.test', { 'skein.domain': 'b.test/api,c.test' }],
   ['--domain-rm a.test,b.test/api', {}],
+  ['--domain-sticky=false --domain-log --domain-page=', web.Spec.Labels],
+  [
+    '--domain-login users --domain-allow 192.0.2.1 --domain-allow ::1 --domain-header Server= --domain-log=false',
+    {
+      ...web.Spec.Labels,
+      'skein.domain.login': 'users',
+      'skein.domain.allow': '192.0.2.1,::1',
+      'skein.domain.header.Server': '',
+      'skein.domain.log': 'false',
+    },
+  ],
 ])('updates by %s', async (flags, Labels) => {
   await run(`service update -d ${flags} web`);
   expect(daemon.request(`POST /services/${web.ID}/update`).body).toEqual({ ...web.Spec, Labels });
@@ -89,10 +102,32 @@ it.each([
 it.each([
   ['--domain-add https://a.test', 'leave out https://'],
   ['--domain-add=', 'write HOST'],
+  ['--domain-login=', '--domain-rule-rm login'],
+  ['--domain-rule-rm login', 'has no rule login'],
+  ['--domain-header Server', 'write NAME=VALUE'],
   ['--domain-rm b.test', 'has no domain b.test'],
 ])('refuses %s', async (flags, message) => {
   expect((await run(`service update -d ${flags} web`)).stderr).toContain(message);
   expect(daemon.asked.map(({ method }) => method)).not.toContain('POST');
+});
+
+it('sends no rule to managers that would ignore it', async () => {
+  Plugins = [];
+  expect((await run(CREATE.replace('create', 'create --domain-login users'))).stderr).toContain(
+    'upgrade h1 first',
+  );
+  expect(daemon.asked.map(({ method }) => method)).not.toContain('POST');
+});
+
+it('lists rules and redirects', async () => {
+  const Domains = [
+    { ...domain, Rules: { login: 'users', 'header.Server': '' } },
+    { ...domain, Name: 'www.a.test', RedirectTo: 'a.test' },
+  ];
+  expect((await run('domain ls', [{ ...GOOD, Domains }])).stdout).toMatch(
+    /RULES\n.* login, headers\nwww\.a\.test +web +- .* redirects to a\.test\n$/,
+  );
+  expect((await run('domain ls', [{ ...GOOD, Domains }], 60)).stdout).toContain('Rule:        login=users\n');
 });
 
 it('describes the domains of a service', async () => {

@@ -181,7 +181,10 @@ function domains({ Spec }: Service): string[] {
       ` https://${domainName(domain)} -> ${domain.port === 0 ? "the image's port" : `port ${domain.port}`}`,
   );
   const rules = ruleTexts(shownRules(rulesOf(Spec).rules)).map((rule) => ` ${rule}`);
-  return [...(lines.length === 0 ? [] : ['Domains:', ...lines]), ...(rules.length === 0 ? [] : ['Domain Rules:', ...rules])];
+  return [
+    ...(lines.length === 0 ? [] : ['Domains:', ...lines]),
+    ...(rules.length === 0 ? [] : ['Domain Rules:', ...rules]),
+  ];
 }
 
 function map(title: string, values: Readonly<Record<string, string>> | undefined): string[] {

@@ -166,7 +166,10 @@ export function hasFeature({ Description }: SwarmNode, feature: string): boolean
 }
 
 /** Those of its containers, and those that the rules of its domains name. */
-export function dataNames({ Labels, TaskTemplate: { ContainerSpec } }: ServiceSpec, kind: DataKind): readonly string[] {
+export function dataNames(
+  { Labels, TaskTemplate: { ContainerSpec } }: ServiceSpec,
+  kind: DataKind,
+): readonly string[] {
   const ofRule = Labels?.[ruleLabel(kind === 'secret' ? 'login' : 'page')]?.trim();
   const references = kind === 'secret' ? ContainerSpec.Secrets : ContainerSpec.Configs;
   const mounted = (references ?? []).map((one) => one.SecretName ?? one.ConfigName ?? '');

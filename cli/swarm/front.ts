@@ -6,7 +6,11 @@ import { list, toggle, type Values } from '../flags/flag.ts';
 
 export const FRONT_FLAGS = {
   'proxy-protocol': toggle('The trusted proxies begin each connection with the PROXY protocol'),
-  'trusted-proxy': list('Let these addresses name the client and the scheme of a request ("": none)', undefined, 'cidr'),
+  'trusted-proxy': list(
+    'Let these addresses name the client and the scheme of a request ("": none)',
+    undefined,
+    'cidr',
+  ),
 };
 
 /** The given proxies replace the present ones. @throws UsageError */
@@ -18,7 +22,11 @@ export function withFront(
   if (!changed('trusted-proxy') && !changed('proxy-protocol')) {
     return spec;
   }
-  const { [TRUSTED_PROXIES_LABEL]: before = '', [PROXY_PROTOCOL_LABEL]: spoke, ...others } = spec.Labels ?? {};
+  const {
+    [TRUSTED_PROXIES_LABEL]: before = '',
+    [PROXY_PROTOCOL_LABEL]: spoke,
+    ...others
+  } = spec.Labels ?? {};
   const trusted = changed('trusted-proxy') ? flags['trusted-proxy'].filter(Boolean).join(',') : before;
   const speaks = changed('proxy-protocol') ? flags['proxy-protocol'] : spoke === 'true' && trusted !== '';
   const Labels = {

@@ -2,12 +2,15 @@
 import type { DomainFault, EntryNode } from '../../shared/api/domain_list.ts';
 import { problemText } from '../../shared/api/domain_rule_labels.ts';
 import { shownRules } from '../../shared/api/domain_rule_text.ts';
+import { namesText } from '../../shared/formats/amount_text.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import { needsRules } from '../../shared/model/networks/domain_rules.ts';
-import { ruleDataNames, rulesOf } from '../../shared/model/networks/domains.ts';
+import { isProtected, ruleDataNames, rulesOf } from '../../shared/model/networks/domains.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { shellWord } from '../../shared/text.ts';
 import type { ReadView } from '../store/api.ts';
 import { contentProblem, enforcedRules, ruleData } from '../store/domain_rules.ts';
+import { nodeName } from './summaries.ts';
 
 /** Each needs a command of its own, and more would not be read. */
 const MAX_LABELS_NAMED = 5;
@@ -15,7 +18,11 @@ const MAX_LABELS_NAMED = 5;
 const PLAIN_KEY = /^[ -~]{1,200}$/;
 
 /** @param names of the service's domains */
-export function* ruleFaults(view: ReadView, { spec }: Service, names: readonly string[]): Generator<DomainFault> {
+export function* ruleFaults(
+  view: ReadView,
+  { spec }: Service,
+  names: readonly string[],
+): Generator<DomainFault> {
   const fault = (isClosed: boolean, text: string, Command: string): DomainFault => ({
     Severity: isClosed ? 'critical' : 'warning',
     Kind: 'rule',
@@ -27,15 +34,25 @@ export function* ruleFaults(view: ReadView, { spec }: Service, names: readonly s
   const problems = rulesOf(spec).problems.toSorted((a, b) => Number(b.closes) - Number(a.closes));
   for (const problem of problems.slice(0, MAX_LABELS_NAMED)) {
     const label = PLAIN_KEY.test(problem.label) ? shellWord(problem.label) : 'LABEL';
-    const instead = problem.closes ? ` --domain-${problem.meant.endsWith('login') ? 'login SECRET' : 'allow CIDR'}` : '';
-    yield fault(problem.closes, problemText(problem), `skein service update --domain-rule-rm ${label}${instead} ${spec.name}`);
+    const instead = problem.closes
+      ? ` --domain-${problem.meant.endsWith('login') ? 'login SECRET' : 'allow CIDR'}`
+      : '';
+    yield fault(
+      problem.closes,
+      problemText(problem),
+      `skein service update --domain-rule-rm ${label}${instead} ${spec.name}`,
+    );
   }
   for (const kind of ['secret', 'config'] as const) {
     const name = ruleDataNames(spec, kind).at(-1);
     const data = ruleData(view, spec, kind);
     const problem = data ? contentProblem(kind, data) : name && `there is no ${kind} ${name}`;
     if (problem !== undefined) {
-      yield fault(kind === 'secret', problem, `skein ${kind} ${data ? 'update' : 'create'} ${data?.name ?? name} FILE`);
+      yield fault(
+        kind === 'secret',
+        problem,
+        `skein ${kind} ${data ? 'update' : 'create'} ${data?.name ?? name} FILE`,
+      );
     }
   }
 }
@@ -58,6 +75,28 @@ export function* earlierNodeFaults(
   }
 }
 
+/** Only a label that was stored under 1.1.0 can meet such a manager. */
+export function* earlierManagerFaults(
+  view: ReadView,
+  { spec }: Service,
+  names: readonly string[],
+): Generator<DomainFault> {
+  const earlier = isProtected(spec)
+    ? view.managers().filter((node) => node.description && !hasFeature(node, 'domain-rules'))
+    : [];
+  if (earlier.length > 0) {
+    const text = `is open to everybody whenever a manager of skein 1.1.0 leads: upgrade ${namesText(earlier.map(nodeName))}`;
+    yield {
+      Severity: 'critical',
+      Kind: 'leader',
+      Domains: names,
+      Nodes: [],
+      Problem: `${spec.name} ${text}.`,
+      Command: 'skein node ls',
+    };
+  }
+}
+
 export function upgradeFault(
   isCritical: boolean,
   Domains: readonly string[],
@@ -70,6 +109,6 @@ export function upgradeFault(
     Domains,
     Nodes,
     Problem: `The node runs skein 1.1.0, which ${text}. Upgrade it, or send no clients there.`,
-    Command: 'skein version',
+    Command: 'apt install ./skein_*.deb',
   };
 }

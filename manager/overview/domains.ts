@@ -19,7 +19,7 @@ import type { ReadView } from '../store/api.ts';
 import { entryNodes, type Route, redirectsOf, routesOf } from '../store/routes.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { certificateFaults, entryFaults, merged, routeFaults } from './domain_faults.ts';
-import { earlierNodeFaults, ruleFaults, upgradeFault } from './domain_rule_faults.ts';
+import { earlierManagerFaults, earlierNodeFaults, ruleFaults, upgradeFault } from './domain_rule_faults.ts';
 import { nodeName } from './summaries.ts';
 
 export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
@@ -48,7 +48,11 @@ export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
     }
     const names = routes.map(domainName);
     if (names.length > 0) {
-      faults.push(...ruleFaults(view, service, names), ...earlierNodeFaults(view, service, names, earlier));
+      faults.push(
+        ...ruleFaults(view, service, names),
+        ...earlierNodeFaults(view, service, names, earlier),
+        ...earlierManagerFaults(view, service, names),
+      );
     }
   }
   if (domains.length === 0) {

@@ -24,7 +24,9 @@ const takersIn = memo((plan: RolloutPlan) => {
   const specs = plan.services.map(({ spec }) => spec);
   return {
     byName: new Map(specs.flatMap((spec) => domainsOf(spec).map((domain) => [domainName(domain), spec]))),
-    byRedirect: new Map(specs.flatMap((spec) => rulesOf(spec).rules.redirectFrom.map((host) => [host, spec]))),
+    byRedirect: new Map(
+      specs.flatMap((spec) => rulesOf(spec).rules.redirectFrom.map((host) => [host, spec])),
+    ),
     byHost: new Map(specs.flatMap((spec) => namedByDomains(spec).hosts.map((host) => [host, spec]))),
   };
 });

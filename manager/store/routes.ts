@@ -32,12 +32,16 @@ export function routesOf(view: ReadView, service: Service): readonly Route[] {
 }
 
 /** Whoever else names the domains. */
-export function routesToTasks(view: ReadView, service: Service, tasks: readonly ContainerTask[]): readonly Route[] {
+export function routesToTasks(
+  view: ReadView,
+  service: Service,
+  tasks: readonly ContainerTask[],
+): readonly Route[] {
   const serving = tasks.flatMap((task) => {
-      const isWanted = task.desiredState === 'running' && isServing(task);
-      const way = isWanted && isUp(view.get('node', task.nodeId)) ? wayTo(view, task) : undefined;
-      return way ? [{ taskId: task.id, address: way.address, ports: portsOfTask(service, task) }] : [];
-    });
+    const isWanted = task.desiredState === 'running' && isServing(task);
+    const way = isWanted && isUp(view.get('node', task.nodeId)) ? wayTo(view, task) : undefined;
+    return way ? [{ taskId: task.id, address: way.address, ports: portsOfTask(service, task) }] : [];
+  });
   return domainsOf(service.spec).map((domain, at) => {
     const replicas = serving
       .map(({ taskId, address, ports }) => ({ taskId, address, port: ports[at] ?? 0 }))

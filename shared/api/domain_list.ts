@@ -42,7 +42,7 @@ export interface DomainFault {
   /** `critical`: clients fail now. */
   readonly Severity: 'critical' | 'warning';
   /** Tells apart the faults of one domain. Absent for a fault of entry nodes. */
-  readonly Kind?: 'port' | 'rival' | 'certificate' | 'rule' | 'release';
+  readonly Kind?: 'port' | 'rival' | 'certificate' | 'rule' | 'release' | 'leader';
   /** Names of the domains that have it. Empty: all. */
   readonly Domains: readonly string[];
   /** The entry nodes that have it, and on which to run the command. Empty: run it on a manager. */

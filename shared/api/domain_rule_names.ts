@@ -1,5 +1,6 @@
 // The names of the labels that hold the rules of a service's domains, and the nearest right name for a wrong one. Pure.
 import { changes, closest } from '../formats/closest.ts';
+import { memoOfText } from '../memo.ts';
 import { DOMAIN_LABEL } from './domain_label.ts';
 
 export const RULE_PREFIX = `${DOMAIN_LABEL}.`;
@@ -22,7 +23,7 @@ export type RuleName = (typeof RULE_NAMES)[number];
 
 /** What other proxies call these rules. */
 const OTHER_WORDS: readonly (readonly [RegExp, string])[] = [
-  [/auth|passw|user|^login/, 'login'],
+  [/auth|pas+w|user|^login/, 'login'],
   [/allow|whitelist|^ips?$|source-?range/, 'allow'],
   [/^hsts/, 'header.Strict-Transport-Security'],
   [/redirect|alias|www/, 'redirect-from'],
@@ -35,6 +36,10 @@ const OTHER_WORDS: readonly (readonly [RegExp, string])[] = [
 
 /** A longer word is no slip of a rule's name, and comparing it would take long. */
 const LONGEST_WORD = 40;
+/** Where `skein.domain` may end, with letters too many or too few. */
+const PREFIX_LENGTHS = [12, 11, 13, 10, 14];
+const LONGEST_PREFIX = Math.max(...PREFIX_LENGTHS);
+const REMEMBERED_LENGTH = 64 * 1024;
 
 export function ruleLabel(name: RuleName): string {
   return `${RULE_PREFIX}${name}`;
@@ -50,9 +55,16 @@ export function isRuleLabel(key: string): boolean {
  * empty for one that is near no rule.
  */
 export function meantLabel(key: string): string | undefined {
+  return meanings(key) ?? undefined;
+}
+
+/** The managers ask about each label of each service that they store, and most services have the same keys. */
+const meanings = memoOfText(REMEMBERED_LENGTH, findMeaning);
+
+function findMeaning(key: string): string | null {
   const rest = afterPrefix(key.trim());
   if (rest === undefined) {
-    return undefined;
+    return null;
   }
   if (rest === '') {
     return DOMAIN_LABEL;
@@ -67,7 +79,7 @@ export function meantLabel(key: string): string | undefined {
 
 function nearestRule(word: string): string | undefined {
   return (
-    RULE_NAMES.find((name) => name === word) ??
+    (isRuleName(word) ? word : undefined) ??
     OTHER_WORDS.find(([pattern]) => pattern.test(word))?.[1] ??
     // In doubt between `login` and `log`, a site stays closed.
     (changes(word, 'login') <= 2 && !/^logs?$/.test(word) ? 'login' : undefined) ??
@@ -81,14 +93,21 @@ function afterPrefix(key: string): string | undefined {
   if (key.startsWith(RULE_PREFIX)) {
     return key.slice(RULE_PREFIX.length);
   }
-  const [, first, second, rest = ''] =
-    /^([a-z]{3,7})[._-]*([a-z]{4,8})(?:[^a-z0-9]+(.*))?$/is.exec(key) ?? [];
-  const prefix = `${first}.${second}`.toLowerCase();
-  const slips = first === undefined ? Number.POSITIVE_INFINITY : changes(prefix, DOMAIN_LABEL);
-  // Two slips also lead to labels of other people, such as `mein.domain.name`.
-  const isOurs = prefix.startsWith('skein.do') || RULE_NAMES.some((name) => name === rest);
-  if (slips <= 1 || (slips === 2 && isOurs)) {
-    return rest;
+  const lower = key.toLowerCase();
+  if (!/ein|omain|^sk/.test(lower.slice(0, LONGEST_PREFIX))) {
+    return undefined;
   }
-  return /^skein[._-]*domains?[^a-z0-9]*(.*)$/is.exec(key)?.[1];
+  const cuts = PREFIX_LENGTHS.map((length) => ({
+    slips: changes(lower.slice(0, length).replace(/[_-]/g, '.'), DOMAIN_LABEL),
+    rest: key.slice(length).replace(/^s?[^a-z0-9]+|^s$/i, ''),
+  }));
+  // Two slips also lead to labels of other people, such as `mein.domain.name`.
+  const near = cuts.filter(
+    ({ slips, rest }) => slips <= 1 || (slips === 2 && (lower.startsWith('skein.do') || isRuleName(rest))),
+  );
+  return (near.find(({ rest }) => rest === '' || isRuleName(rest)) ?? near[0])?.rest;
+}
+
+function isRuleName(word: string): boolean {
+  return RULE_NAMES.some((name) => name === word.toLowerCase());
 }

@@ -71,7 +71,12 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/enrolment': [...GROUND, 'shared/identity', 'shared/model', 'shared/protocol', 'shared/rpc'],
   'shared/metrics': [...GROUND],
   'shared/schedule': [...GROUND, 'shared/formats', 'shared/model'],
-  'shared/api': ['shared/formats', 'shared/model/networks/cidr.ts', 'shared/model/networks/domain_rules.ts'],
+  'shared/api': [
+    'shared/formats',
+    'shared/memo.ts',
+    'shared/model/networks/cidr.ts',
+    'shared/model/networks/domain_rules.ts',
+  ],
   'shared/doctor': ['shared'],
   'shared/logging': ['shared'],
   'shared/system_calls': GROUND,

@@ -42,7 +42,12 @@ export function DomainSection({ title, list }: { readonly title: string; readonl
             ),
             'extra',
           ],
-          ['Replicas', ({ Replicas, WantedReplicas, RedirectTo }) => (RedirectTo ? '' : `${Replicas} of ${WantedReplicas}`), 'extra'],
+          [
+            'Replicas',
+            ({ Replicas, WantedReplicas, RedirectTo }) =>
+              RedirectTo ? '' : `${Replicas} of ${WantedReplicas}`,
+            'extra',
+          ],
           ['Certificate', certificateText, 'prose'],
           ...(list.Domains.some(rulesText) ? [['Rules', rulesText, 'prose'] as const] : []),
         ]}

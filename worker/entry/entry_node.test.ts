@@ -56,6 +56,18 @@ function world(requestMs = 0) {
   return { clock, node, steps, failing, leader: session() };
 }
 
+it('the proxy outlasts the last domain until its requests have ended', async () => {
+  const { clock, node, steps, leader } = world(2_000);
+  node.assign(items(), leader);
+  await clock.advance(100);
+  node.assign(items({ groups: [], leaving: [{ taskId: 't1', waitMs: 5_000 }] }), leader);
+  await clock.advance(3_000);
+  expect([steps.includes('apply 0'), leader.sent.at(-1)]).toEqual([false, RELEASED]);
+  node.assign(new Map(), leader);
+  await clock.advance(100);
+  expect(steps.slice(-2)).toEqual(['apply 0', 'close']);
+});
+
 it('changes nothing before the leader has spoken, and says nothing to one without domains', async () => {
   const { clock, node, steps, leader } = world();
   await clock.advance(60_000);

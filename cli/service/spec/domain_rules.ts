@@ -13,9 +13,17 @@ const CONTAINER_LABELS = 'TaskTemplate.ContainerSpec.Labels';
 
 export const RULE_FLAGS = {
   'domain-allow': list('Admit only these addresses and ranges to the domains', undefined, 'cidr'),
-  'domain-header': listOf('Set a header in each answer (NAME=VALUE; NAME= removes it)', parseHeader, 'header'),
+  'domain-header': listOf(
+    'Set a header in each answer (NAME=VALUE; NAME= removes it)',
+    parseHeader,
+    'header',
+  ),
   'domain-log': toggle('With =false, keep no access log of the domains'),
-  'domain-login': text('Ask for a login. The secret has a line USER:PASSWORD for each user', undefined, 'secret'),
+  'domain-login': text(
+    'Ask for a login. The secret has a line USER:PASSWORD for each user',
+    undefined,
+    'secret',
+  ),
   'domain-page': text('Show the HTML of this config while no replica serves', undefined, 'config'),
   'domain-plain-http': toggle('Serve the domains on port 80 too, without a redirect to HTTPS'),
   'domain-protocol': text('How the proxy speaks to the tasks ("http", "grpc", "https")'),
@@ -119,7 +127,8 @@ export function ruleUpgradeProblem(nodes: readonly SwarmNode[]): string | undefi
       !Description.Engine?.Plugins?.some(({ Type, Name }) => Type === 'Feature' && Name === 'domain-rules'),
   );
   return (
-    earlier && `a rule of a domain needs skein 1.2.0 on every manager: upgrade ${earlier.Description?.Hostname} first`
+    earlier &&
+    `a rule of a domain needs skein 1.2.0 on every manager: upgrade ${earlier.Description?.Hostname} first`
   );
 }
 

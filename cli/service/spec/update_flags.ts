@@ -35,7 +35,11 @@ export const UPDATE_FLAGS = {
   'dns-search-rm': list('Remove a DNS search domain'),
   'domain-add': listOf('Add a domain, or change its port (HOST[/PATH][:PORT])', parseDomains, 'domain'),
   'domain-rm': listOf('Remove a domain (HOST[/PATH])', parseDomains, 'domain'),
-  'domain-rule-rm': list('Remove a rule of the domains, such as login, allow or header.NAME', undefined, 'rule'),
+  'domain-rule-rm': list(
+    'Remove a rule of the domains, such as login, allow or header.NAME',
+    undefined,
+    'rule',
+  ),
   'env-add': list('Add or update an environment variable'),
   'env-rm': list('Remove an environment variable'),
   force: toggle('Force update even if no changes require it'),

@@ -105,7 +105,10 @@ function reduced(spec: ServiceSpec, domains: readonly Domain[], hosts: readonly 
 }
 
 /** Names each domain that loses its login or its allow list, also by a move to another service. */
-export function openingWarnings(before: readonly ServiceSpec[], after: readonly ServiceSpec[]): readonly string[] {
+export function openingWarnings(
+  before: readonly ServiceSpec[],
+  after: readonly ServiceSpec[],
+): readonly string[] {
   const earlier = new Map(
     before.flatMap((spec) => {
       const { rules } = rulesOf(spec);

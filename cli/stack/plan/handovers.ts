@@ -15,7 +15,10 @@ import { type Change, fixedPorts, portKey } from './order.ts';
  * The stored services that give something up, each with its spec after that.
  * @param removedLast these may have domains, which they serve until the new owners do
  */
-export function handovers(steps: readonly Change[], removedLast: readonly Service[] = []): readonly Service[] {
+export function handovers(
+  steps: readonly Change[],
+  removedLast: readonly Service[] = [],
+): readonly Service[] {
   const specs = steps.map(({ spec }) => spec);
   const owners = domainOwners(specs);
   const published = new Set(specs.flatMap(fixedPorts).map(portKey));

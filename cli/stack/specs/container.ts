@@ -16,7 +16,9 @@ export function containerOf(subject: Subject, storage: Storage): ContainerSpec {
     ...commandOf(subject),
     ...defined({
       Labels: {
-        ...Object.fromEntries(Object.entries(service.labels ?? {}).filter(([label]) => !isDomainLabel(label))),
+        ...Object.fromEntries(
+          Object.entries(service.labels ?? {}).filter(([label]) => !isDomainLabel(label)),
+        ),
         ...privilegeLabels(subject),
         ...hookLabels(subject),
         ...storage.labels,

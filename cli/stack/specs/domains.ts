@@ -38,7 +38,9 @@ function dataLabels({ service, sources: { declared }, refuse }: Subject): Labels
     const name = declared.names.get(`${kind} ${key}`) ?? key;
     const payload = declared.payloads.find((one) => one.kind === kind && one.name === name);
     const read = kind === 'secret' ? readUsers : readPage;
-    const problem = payload?.templating ? 'it is empty, or a template' : payload && read(payload.data).problem;
+    const problem = payload?.templating
+      ? 'it is empty, or a template'
+      : payload && read(payload.data).problem;
     if (problem !== undefined) {
       refuse(labelPath(service, ruleLabel(rule)), `${kind} ${key} cannot serve as a ${rule}: ${problem}`);
     }

@@ -57,7 +57,10 @@ export function lentService(
     name: giver.spec.name,
     isLent: true,
     groups: groupsOf(view, routes, avoided),
-    rules: stricterOf(enforcedRules(view, id, before) ?? NO_RULES, enforcedRules(view, id, taker) ?? NO_RULES),
+    rules: stricterOf(
+      enforcedRules(view, id, before) ?? NO_RULES,
+      enforcedRules(view, id, taker) ?? NO_RULES,
+    ),
     ...(redirected.length > 0 && { redirects: redirected.map((host) => ({ host, to })) }),
     networkIds: [],
     leaving: [],

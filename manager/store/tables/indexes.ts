@@ -2,7 +2,12 @@
 // transaction finds its own writes too.
 import { domainName } from '../../../shared/api/domain_label.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
-import { domainsOf, hasDomains, namedByDomains, ruleDataNames } from '../../../shared/model/networks/domains.ts';
+import {
+  domainsOf,
+  hasDomains,
+  namedByDomains,
+  ruleDataNames,
+} from '../../../shared/model/networks/domains.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import { isSettled } from '../../../shared/model/operation.ts';

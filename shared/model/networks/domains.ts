@@ -101,7 +101,9 @@ export function firstSpecOf({ labels, spec }: ContainerTask): Labelled {
  * corrected label holds at once, while a task that an update will replace keeps its old port.
  */
 export function portsOfTask({ spec, hold, previousSpec }: Service, task: ContainerTask): readonly number[] {
-  const own = [spec, hold?.spec, previousSpec].find((one) => one && sameContainer(one.task.container, task.spec.container));
+  const own = [spec, hold?.spec, previousSpec].find(
+    (one) => one && sameContainer(one.task.container, task.spec.container),
+  );
   const ports = portsByName(domainsOf(own ?? firstSpecOf(task)));
   return domainsOf(spec).map(
     (domain) => (ports.get(domainName(domain)) ?? domain.port) || (task.status.exposedPort ?? 0),

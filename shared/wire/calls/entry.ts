@@ -46,21 +46,21 @@ export function entryItemFromBytes(bytes: Uint8Array): EntryItem {
 function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds, leaving }: RoutedService) {
   const isGuarded = rules !== undefined && needsRules(rules);
   const all = [
-      ...groups.map(({ names, port, replicas }) => ({
-        names,
-        port,
-        replicas: isGuarded ? [] : replicas,
-        guardedReplicas: isGuarded ? replicas : [],
-        redirectTo: '',
-      })),
-      ...[...new Set(redirects.map(({ to }) => to))].map((redirectTo) => ({
-        names: redirects.filter(({ to }) => to === redirectTo).map(({ host }) => ({ host, path: '' })),
-        port: 0,
-        replicas: [],
-        guardedReplicas: [],
-        redirectTo,
-      })),
-    ];
+    ...groups.map(({ names, port, replicas }) => ({
+      names,
+      port,
+      replicas: isGuarded ? [] : replicas,
+      guardedReplicas: isGuarded ? replicas : [],
+      redirectTo: '',
+    })),
+    ...[...new Set(redirects.map(({ to }) => to))].map((redirectTo) => ({
+      names: redirects.filter(({ to }) => to === redirectTo).map(({ host }) => ({ host, path: '' })),
+      port: 0,
+      replicas: [],
+      guardedReplicas: [],
+      redirectTo,
+    })),
+  ];
   return {
     name,
     groups: isLent ? [] : all,
@@ -75,10 +75,7 @@ function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds
   };
 }
 
-function serviceFromWire(
-  id: string,
-  wire: WireService,
-): RoutedService {
+function serviceFromWire(id: string, wire: WireService): RoutedService {
   const { name, rules, networkIds, leaving } = wire;
   const groups = [...wire.groups, ...wire.lentGroups];
   const redirects = groups
