@@ -82,6 +82,8 @@ export interface BuildRequest {
   readonly dockerfileFolder?: ClientFolder;
   /** False for clients of the classic builder, to which `# syntax=` is a comment. */
   readonly checksFrontend: boolean;
+  /** The classic output has what steps write to standard error in red, as dockerd's. */
+  readonly marksErrors?: boolean;
   /** Without any, the result stays in the cache alone. */
   readonly outputs: readonly BuildOutput[];
   readonly buildArgs: Variables;

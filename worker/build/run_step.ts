@@ -70,10 +70,10 @@ async function runToEnd(
   let isInLine = false;
   const ended = new Promise<void>((end) => {
     console.listen({
-      output(_stream, data) {
+      output(stream, data) {
         const text = decoder.decode(data, { stream: true });
         isInLine = !text.endsWith('\n');
-        print(text);
+        print(text, stream === 'stderr');
         return true;
       },
       end,

@@ -176,7 +176,7 @@ export class StageBuilder {
     instruction: Instruction,
     title: string,
   ): Promise<LocalImage> {
-    const { progress, withSpace } = this.dependencies;
+    const { progress, request, withSpace } = this.dependencies;
     const { original } = instruction;
     state.apply(instruction);
     if (!hasFiles(instruction)) {
@@ -189,8 +189,8 @@ export class StageBuilder {
           space,
           imageId: before.id,
           say: (text) => this.say(text),
-          print: (text) => {
-            this.say(text);
+          print: (text, isError) => {
+            this.say(isError && request.marksErrors ? `\u001b[91m${text}\u001b[0m` : text);
             shown.print(text);
           },
           sourceOf: (from) => this.sourceOf(from, shown),

@@ -19,7 +19,7 @@ export interface StepTools extends BuildTools {
   /** For the output of the classic builder alone. */
   readonly say: (text: string) => void;
   /** For every client. */
-  readonly print: (text: string) => void;
+  readonly print: (text: string, isError?: boolean) => void;
   /** What `--from` names: an earlier stage, a named context or an image. Without a name: the main context. */
   readonly sourceOf: (from: string | undefined) => Promise<Context | LocalImage>;
 }

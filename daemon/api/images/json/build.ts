@@ -29,6 +29,8 @@ export function readBuild(query: Query, headers: IncomingHttpHeaders): Omit<Buil
     dockerfile: query.string('dockerfile') || 'Dockerfile',
     contexts: new Map(),
     checksFrontend: false,
+    // skein's command has always had plain output, and the logs of CI jobs keep it.
+    marksErrors: headers['user-agent'] !== 'skein-cli',
     outputs: [{ kind: 'image', names }],
     buildArgs: new Map(Object.entries(textMap(query, 'buildargs'))),
     labels: textMap(query, 'labels'),
