@@ -4,9 +4,9 @@ import { type Chunks, TreePacker } from '../../shared/file_tree/tree_packer.ts';
 import { tarEntry } from '../../shared/formats/tar/writer.ts';
 import { needsLowerFiles } from './errors.ts';
 import type { FileChange } from './file_request.ts';
-import { type RuntimeTest, type UpperFile, walkUpper } from './upper_walk.ts';
+import { lostNames, type RuntimeTest, type UpperFile, walkUpper } from './upper_walk.ts';
 
-/** Docker's rules: a directory whose files come or go has changed too. One that is replaced counts as deleted. */
+/** Docker's rules: a directory whose files come or go has changed too. So has one that was made anew. */
 export function* changesIn(upper: number, lowerDirs: readonly string[]): Generator<FileChange> {
   for (const file of walkUpper(upper, lowerDirs)) {
     const { kind, path, above } = file;
@@ -18,7 +18,11 @@ export function* changesIn(upper: number, lowerDirs: readonly string[]): Generat
       yield { path: above.path, kind: 'modified' };
     }
     file.isTold = true;
-    yield { path, kind: kind === 'replaced' ? 'deleted' : kind };
+    const isBack = kind === 'replaced' || (kind === 'added' && file.isInImage);
+    yield { path, kind: isBack ? 'modified' : kind };
+    for (const name of lostNames(file)) {
+      yield { path: `${path}/${name}`, kind: 'deleted' };
+    }
   }
 }
 

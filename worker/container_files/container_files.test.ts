@@ -197,6 +197,37 @@ describe.runIf(able)('the files of a container', () => {
     expect(readdirSync(host.directory).sort()).toEqual(['layer', 'run', 'state']);
   });
 
+  it('show a folder that was made anew as changed, with what it has lost', async () => {
+    mkdirSync(join(host.layer, 'remade/sub'), { recursive: true });
+    for (const name of ['back', 'old', 'sub/old']) {
+      writeFileSync(join(host.layer, 'remade', name), 'image');
+    }
+    const script =
+      '/bin/busybox rm -r /remade; /bin/busybox mkdir -p /remade/sub; echo >/remade/back; echo >/remade/new';
+    const plain = await containers.create(config(script), 'box');
+    await plain.start();
+    await plain.wait('not-running', never);
+    const listed: string[] = [];
+    for await (const { path, kind } of await files.changes(ownerOf(plain), never)) {
+      listed.push(`${path} ${kind}`);
+    }
+    expect(listed.filter((line) => line.startsWith('/remade')).sort()).toEqual([
+      '/remade modified',
+      '/remade/back modified',
+      '/remade/new added',
+      '/remade/old deleted',
+      '/remade/sub modified',
+      '/remade/sub/old deleted',
+    ]);
+  });
+
+  it('include those of the engine before the first start', async () => {
+    const plain = await containers.create(config('true'), 'box');
+    for (const name of ['hosts', 'hostname', 'resolv.conf']) {
+      expect(await textOf(plain, `/etc/${name}`)).toBe('');
+    }
+  });
+
   it('are compared with the image by the rules of Docker', async () => {
     const script =
       'echo x >/etc/new; echo y >>/data/of-image; /bin/busybox rm /bin/dd; /bin/busybox mkdir /own; sleep 1000';

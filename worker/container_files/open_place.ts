@@ -14,6 +14,9 @@ import { mountRoot } from '../runtime/bundle/rootfs.ts';
 import { type ProcessIdentity, isAlive } from '../runtime/host/process_identity.ts';
 import type { FilePlace, StoppedPlace } from './file_request.ts';
 
+/** Each start mounts these. As in Docker, a container has them from its creation on. */
+const ENGINE_FILES = ['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'];
+
 export interface OpenPlace {
   /** Descriptor of the root directory. */
   readonly root: number;
@@ -96,6 +99,9 @@ async function openStopped(place: StoppedPlace): Promise<OpenPlace> {
     rmdirSync(staging);
   };
   try {
+    for (const file of ENGINE_FILES) {
+      makeIfPossible(root, file);
+    }
     const byDepth = place.mounts.toSorted((a, b) => depth(a.target) - depth(b.target));
     for (const one of byDepth) {
       mountVolume(root, one);
@@ -130,6 +136,17 @@ function mountVolume(
     const mounted = openInRoot(root, target, O_PATH);
     mount('none', pathOfOpen(mounted), '', MS.BIND | MS.REMOUNT | MS.RDONLY);
     closeSync(mounted);
+  }
+}
+
+/** The image may have a dead link there, and a copy out of a container must work on a full disk. */
+function makeIfPossible(root: number, path: string): void {
+  try {
+    closeSync(openOrMake(root, path, false));
+  } catch (error) {
+    if (!hasErrno(error, 'EEXIST', 'ENOTDIR', 'ELOOP', 'ENOSPC', 'EDQUOT')) {
+      throw error;
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 // Walks through what a container wrote to its root, and compares it with the image. That is the upper directory of overlayfs, in
 // which a character device 0/0 stands for a deleted file. Leaves out what the runtime itself puts there.
-import { type BigIntStats, closeSync, lstatSync } from 'node:fs';
+import { type BigIntStats, closeSync, lstatSync, readdirSync } from 'node:fs';
 import { bytesOf, textOf } from '../../shared/file_tree/names.ts';
 import { inDirectory, namesIn, openDirectory } from '../../shared/file_tree/open_directory.ts';
 import { statusOf } from '../../shared/file_tree/tree_packer.ts';
@@ -31,6 +31,10 @@ export interface UpperFile {
   readonly path: string;
   readonly status: BigIntStats;
   readonly kind: UpperKind;
+  /** The image has a file of this name, although a new directory above may hide it. */
+  readonly isInImage: boolean;
+  /** The image's directories at this path, if a new directory hides them. */
+  readonly hidden: readonly string[];
   /** The file is incomplete without the image. */
   readonly isReference: boolean;
   /** Its directory. Undefined for the root. */
@@ -76,6 +80,7 @@ function* walk(
     }
     const attributes = attributesOf(inDirectory(directory, name));
     const isOpaque = attributes.get(OPAQUE)?.toString() === 'y';
+    const isHidden = (above?.hidden.length ?? 0) > 0;
     const lower = lookBelow(lowers, name);
     const file: UpperFile = {
       parent: directory,
@@ -84,18 +89,36 @@ function* walk(
       status,
       above,
       isTold: false,
-      kind: isOurs ? 'same' : kindOf(path, status, isOpaque, lower.status),
+      kind: isOurs ? 'same' : kindOf(path, status, isOpaque, isHidden ? undefined : lower.status),
+      isInImage: lower.status !== undefined,
+      hidden: status.isDirectory() && (isOpaque || isHidden) ? lower.directories : [],
       isReference: REFERENCES.some((one) => attributes.has(one)),
     };
     yield file;
     if (status.isDirectory()) {
       const opened = openDirectory(directory, name);
       try {
-        yield* walk(opened, isOpaque ? [] : lower.directories, file, isOfRuntime);
+        yield* walk(opened, lower.directories, file, isOfRuntime);
       } finally {
         closeSync(opened);
       }
     }
+  }
+}
+
+/** The names that the image has in this directory, and that the directory has lost because it was made anew. */
+export function lostNames({ parent, name, hidden }: UpperFile): readonly string[] {
+  if (hidden.length === 0) {
+    return [];
+  }
+  const opened = openDirectory(parent, name);
+  try {
+    const names = new Set(hidden.flatMap((path) => readdirSync(bytesOf(path), 'latin1')));
+    return [...names]
+      .filter((one) => lookBelow(hidden, one).status !== undefined && statusOf(opened, one) === undefined)
+      .sort();
+  } finally {
+    closeSync(opened);
   }
 }
 
