@@ -9,7 +9,14 @@ import {
   nodeProperty,
   parseConstraints,
 } from '../../shared/model/placement/constraint.ts';
-import { countKind, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
+import {
+  isNameFree,
+  nameKey,
+  wantedNames,
+  countKind,
+  NO_RESOURCES,
+  reservationsOf,
+} from '../../shared/model/placement/resource_math.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
 import { type Filter, missingDrivers } from './filters.ts';
@@ -79,6 +86,9 @@ function shortages({ spec }: Demand, { node, used }: NodeEntry): readonly string
     ...[...new Set(asked.generic.map(({ kind }) => kind))].flatMap((kind) =>
       short(kind, countKind(asked, kind), countKind(has, kind), used.generic.get(kind) ?? 0, String),
     ),
+    ...wantedNames(asked)
+      .filter((one) => !isNameFree(has, used, one))
+      .map((one) => `has no free ${nameKey(one)}`),
   ];
 }
 

@@ -69,6 +69,8 @@ const FEATURES = [
   'alerts',
   // Grants and their roles. Only managers need it.
   'access',
+  // A service that reserves a generic resource by its name. Only managers need it.
+  'wanted-names',
   // Rules of domains, trusted proxies, and the tokens of challenges. An entry node that lists it enforces them.
   'domain-rules',
 ] as const;

@@ -41,3 +41,19 @@ it('no names are stored while a manager would forget them', async () => {
   await loops.create('train', { task });
   expect(loops.tasks('train').map(({ namedResources }) => namedResources)).toEqual([undefined]);
 });
+
+it('a task that asks for a name gets that one, or waits', async () => {
+  await offer(...'abc');
+  const asking = (value: string) => {
+    const wanted = { ...NO_RESOURCES, generic: [{ kind: 'gpu', value }] };
+    return taskSpec({
+      resources: { limits: { nanoCpus: 0, memoryBytes: 0, pids: 0 }, reservations: wanted },
+    });
+  };
+  await loops.create('train', { task: asking('b'), mode: { kind: 'replicated', replicas: 2 } });
+  await loops.create('absent', { task: asking('x') });
+  expect(told()).toEqual(['DOCKER_RESOURCE_GPU=b']);
+  expect(loops.running('absent')).toEqual([]);
+  await loops.setFeatures([]);
+  await expect(loops.create('late', { task: asking('c') })).rejects.toThrow('gpu=c needs this release');
+});

@@ -11,7 +11,8 @@ import { hasLogTagDetails } from '../../../shared/logging/log_tag.ts';
 import type { ClusterSpec, LogDriver } from '../../../shared/model/cluster.ts';
 import { NODE_PROPERTIES, nodeProperty } from '../../../shared/model/placement/constraint.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
-import { upgradeProblem } from '../../../shared/model/features.ts';
+import { managerUpgradeProblem, upgradeProblem } from '../../../shared/model/features.ts';
+import { nameKey, reservationsOf, wantedNames } from '../../../shared/model/placement/resource_math.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { volumeProblem } from '../../../shared/model/volumes/volume_options.ts';
 import { mountTargetProblem } from '../../../shared/mount_target.ts';
@@ -57,6 +58,11 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...autoscaleChecks(view),
     ...domainLabelChecks(view),
     mountDepth(view),
+    checkParts(
+      ({ task }) => wantedNames(reservationsOf(task)).map(nameKey),
+      (name) => managerUpgradeProblem(view.managers(), 'wanted-names', `the generic resource ${name}`),
+      notSupported,
+    ),
     ...addressChecks(view),
     checkParts(
       ({ task }) =>

@@ -116,11 +116,11 @@ describe('service specs', () => {
       withTask({ resources: { limits: { ...amounts, memoryBytes: 1024 }, reservations: amounts } }),
     ],
     [
-      "invalid generic resource 'gpu=UUID1'",
+      "invalid generic resource 'gpu=1.5'",
       withTask({
         resources: {
           limits: amounts,
-          reservations: { ...amounts, generic: [{ kind: 'gpu', value: 'UUID1' }] },
+          reservations: { ...amounts, generic: [{ kind: 'gpu', value: 1.5 }] },
         },
       }),
     ],

@@ -52,9 +52,10 @@ function validateAmounts(amounts: { readonly nanoCpus: number; readonly memoryBy
 
 function validateGeneric(reservations: ResourceSet): void {
   for (const { kind, value } of reservations.generic) {
-    if (kind === '' || typeof value !== 'number' || !Number.isInteger(value) || value < 0) {
+    const isValid = typeof value === 'string' ? value !== '' : Number.isInteger(value) && value >= 0;
+    if (kind === '' || !isValid) {
       throw invalid(
-        `invalid generic resource '${kind}=${value}': give a kind and a whole number, such as gpu=2`,
+        `invalid generic resource '${kind}=${value}': give a kind and a whole number or a name, such as gpu=2`,
       );
     }
   }

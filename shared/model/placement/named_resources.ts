@@ -1,6 +1,6 @@
-// Generic resources with names, such as the ids of graphics cards. A service asks for a number of them, and each of its tasks
+// Generic resources with names, such as the ids of graphics cards. A service asks for some by name or number, and each of its tasks
 // gets names that no other task of the node holds. Pure.
-import { countKind, reservationsOf } from './resource_math.ts';
+import { countKind, reservationsOf, wantedNames } from './resource_math.ts';
 import type { GenericResource } from './resources.ts';
 import { isTerminal, type Task } from '../task.ts';
 import { taskSpecOf } from '../task_spec.ts';
@@ -39,7 +39,13 @@ export function chooseNames(task: Task, offered: Resources, neighbours: readonly
     isTerminal(status.state) ? [] : namedResources,
   );
   const free = offered.filter((one) => !has(held, one));
-  return askedBy(task).flatMap(([kind, count]) => named(free, kind).slice(0, count));
+  const wanted = wantedNames(reservationsOf(taskSpecOf(task)));
+  const others = free.filter((one) => !has(wanted, one));
+  // No other name stands in for a wanted one that is taken. The node then rejects the task.
+  return askedBy(task).flatMap(([kind, count]) => [
+    ...named(wanted, kind).filter((one) => has(free, one)),
+    ...named(others, kind).slice(0, count - named(wanted, kind).length),
+  ]);
 }
 
 /** For each kind that the task reserves: its names, or else its number. */

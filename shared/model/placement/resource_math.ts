@@ -2,7 +2,7 @@
 import type { GenericResource, ResourceSet } from './resources.ts';
 import type { TaskSpec } from '../service.ts';
 
-/** Mutable sum of resources; generic ones as counts by kind (a named resource counts one). */
+/** Mutable sum of resources; generic ones as counts by kind (a named resource counts one, and also under its `nameKey`). */
 export interface ResourceTotals {
   nanoCpus: number;
   memoryBytes: number;
@@ -26,6 +26,9 @@ export function addResources(totals: ResourceTotals, amount: ResourceSet, sign: 
   totals.memoryBytes += sign * amount.memoryBytes;
   for (const resource of amount.generic) {
     totals.generic.set(resource.kind, (totals.generic.get(resource.kind) ?? 0) + sign * countOf(resource));
+    if (typeof resource.value === 'string') {
+      totals.generic.set(nameKey(resource), (totals.generic.get(nameKey(resource)) ?? 0) + sign);
+    }
   }
 }
 
@@ -38,11 +41,29 @@ export function fitsBeside(capacity: ResourceSet, used: ResourceTotals, asked: R
     return false;
   }
   return asked.generic.every((resource) => {
-    const asking = countOf(resource);
+    if (typeof resource.value === 'string' && !isNameFree(capacity, used, resource)) {
+      return false;
+    }
+    const asking = countKind(asked, resource.kind);
     return (
       asking <= 0 || (used.generic.get(resource.kind) ?? 0) + asking <= countKind(capacity, resource.kind)
     );
   });
+}
+
+/** The resources that are asked for by name. */
+export function wantedNames({ generic }: ResourceSet): readonly GenericResource[] {
+  return generic.filter(({ value }) => typeof value === 'string');
+}
+
+export function nameKey({ kind, value }: GenericResource): string {
+  return `${kind}=${value}`;
+}
+
+/** True if the node has this name, and no task there has asked for it. */
+export function isNameFree(capacity: ResourceSet, used: ResourceTotals, wanted: GenericResource): boolean {
+  const key = nameKey(wanted);
+  return (used.generic.get(key) ?? 0) === 0 && wantedNames(capacity).some((one) => nameKey(one) === key);
 }
 
 export function countKind(set: ResourceSet, kind: string): number {
