@@ -1,5 +1,6 @@
 // Calls the OCI runtime program, runc or crun. Each call has a time limit. `ContainerRuntime` decides when to call it.
 import type { Socket } from 'node:net';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Semaphore } from '../../../shared/async/semaphore.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
@@ -11,7 +12,7 @@ import { type SpawnedProcess, spawnProcess } from '../../kernel/process/spawn.ts
 import type { ExecResult, ProbeCommand } from '../api.ts';
 import { runtimeFailed } from '../errors.ts';
 import { coverUnified } from '../host/hide_unified.ts';
-import type { HostFacts, RuntimePrograms } from '../host/host_facts.ts';
+import { findProgram, type HostFacts, type RuntimePrograms } from '../host/host_facts.ts';
 import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunFilters } from './crun_filters.ts';
@@ -40,7 +41,10 @@ export class OciRuntime {
   private readonly stateRoot: string;
   private readonly filters: CrunFilters;
   private readonly sealed: SealedCrun | undefined;
-  private readonly mounts: MonitorMounts;
+  private readonly makeMounts: () => MonitorMounts;
+  private mounts: MonitorMounts;
+  /** Docker's package containerd.io replaces runc, and has it in another folder. */
+  private runcPath: string | undefined;
   private readonly starts = new Semaphore(STARTS_AT_ONCE);
   private creations = 0;
 
@@ -72,23 +76,35 @@ export class OciRuntime {
         { log: dependencies.log, trial },
         { installed: crun.path, link: join(execRoot, 'bin', 'crun') },
       );
-    const { conmon, path, other } = this.programs;
-    const programs = [conmon, path, other?.path, dependencies.host.initPath].filter(
-      (one) => one !== undefined,
-    );
-    this.mounts = new MonitorMounts(
-      { log: dependencies.log, trial },
-      { programs, directories: [this.stateRoot, ...directories] },
-    );
+    this.runcPath = [this.programs, this.programs.other].find((one) => one?.name === 'runc')?.path;
+    this.makeMounts = () => {
+      const programs = [this.programs.conmon, crun?.path, this.runcPath, dependencies.host.initPath];
+      return new MonitorMounts(
+        { log: dependencies.log, trial },
+        {
+          programs: programs.filter((one) => one !== undefined),
+          directories: [this.stateRoot, ...directories],
+        },
+      );
+    };
+    this.mounts = this.makeMounts();
   }
 
   async open(): Promise<void> {
     await Promise.all([this.followProgram(), this.mounts.start()]);
   }
 
-  /** Takes up a crun that was installed or upgraded since the last call. */
+  /** Takes up a crun that was installed or upgraded since the last call, and a runc that has moved. */
   async followProgram(): Promise<void> {
     await this.sealed?.follow();
+    const before = this.runcPath;
+    const found = before === undefined || existsSync(before) ? undefined : await findProgram('runc');
+    if (found !== undefined && this.runcPath === before) {
+      this.runcPath = found;
+      this.mounts.stop();
+      this.mounts = this.makeMounts();
+      await this.mounts.start();
+    }
   }
 
   close(): void {
@@ -136,6 +152,9 @@ export class OciRuntime {
   async create<T>(id: string, config: OciSpec, create: (config: OciSpec) => Promise<T>): Promise<T> {
     this.creations += 1;
     try {
+      if (!existsSync(this.pathOf(id))) {
+        await this.followProgram();
+      }
       return await (this.abilitiesFor(id).compiledFilters
         ? this.filters.create(id, config, create)
         : create(config));
@@ -190,7 +209,7 @@ export class OciRuntime {
 
   private pathOf(id: string): string {
     const { name, path } = this.programsOf(id);
-    return name === 'crun' ? (this.sealed?.path ?? path) : path;
+    return name === 'crun' ? (this.sealed?.path ?? path) : (this.runcPath ?? path);
   }
 
   private programsOf(id: string): RuntimePrograms {
