@@ -48,7 +48,9 @@ export async function applyPlan(run: Run): Promise<void> {
 async function install(run: Run, host: Host): Promise<void> {
   if (host.install !== undefined) {
     say(run, host, `${isUpgrade(host) ? 'upgrading to' : 'installing'} ${host.install.version}`);
-    await installPackage(host.login, host.install);
+    for (const warning of await installPackage(host.login, host.install)) {
+      run.context.stderr.write(`WARNING: ${host.name}: ${warning}\n`);
+    }
     await patiently(run, () => askDaemon(host.login.api));
   }
 }

@@ -8,6 +8,25 @@ const NEEDED_BYTES = 2 ** 30;
 export const CLOCK_WARNING_MS = 2_000;
 export const CLOCK_LIMIT_MS = 30 * 60_000;
 
+const PROGRAMS = [
+  { name: 'rsync', oldest: '3', neededFor: 'moves of volumes' },
+  { name: 'restic', oldest: '0.14', neededFor: 'backups' },
+  { name: 'haproxy', oldest: '2.6', neededFor: 'domains' },
+] as const;
+
+/** @param output has a line `has NAME TEXT` for each program, with what that says of its version */
+export function programWarnings(output: string): readonly string[] {
+  return PROGRAMS.flatMap(({ name, oldest, neededFor }) => {
+    const version = new RegExp(`^has ${name} .*?(\\d+\\.\\d+[\\d.]*)`, 'm').exec(output)?.[1];
+    if (version === undefined) {
+      return [`apt could not install ${name}, which ${neededFor} need: install it there`];
+    }
+    return isOlder(version, oldest)
+      ? [`${name} ${version} is too old for ${neededFor}: install ${oldest} or later there`]
+      : [];
+  });
+}
+
 /** How far two clocks are apart at least. */
 export function clockGapMs({ clock }: HostFacts, { clock: other }: HostFacts): number {
   return Math.abs(clock.aheadMs - other.aheadMs) - clock.doubtMs - other.doubtMs;

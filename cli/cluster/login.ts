@@ -16,6 +16,8 @@ const OUTPUT_MAX = 1_000_000;
 const SAID_MAX = 4_000;
 /** An idle connection ends after this, also if the command was killed. */
 const IDLE_SECONDS = 300;
+/** As cloud-init sets it up. */
+const EXIT_ROOT_REFUSED = 142;
 const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 const WHO_AM_I = `
@@ -163,7 +165,9 @@ export function outputOf(child: ChildProcessWithoutNullStreams): Promise<string>
       const advice = said.includes('Host key verification failed')
         ? '\nLog in with ssh once, and compare the fingerprint with that of the server.'
         : '';
-      reject(new CliError((said.trim() || `ssh ended with ${code ?? signal}`) + advice));
+      // A cloud image that refuses root names the right user on standard output.
+      const words = code === EXIT_ROOT_REFUSED ? output.slice(-SAID_MAX) : said;
+      reject(new CliError((words.trim() || `ssh ended with ${code ?? signal}`) + advice));
     });
   }).finally(() => clearTimeout(timer));
 }

@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import { CliError, messageOf } from '../errors.ts';
 import { SKEIN_VERSION } from '../version.ts';
 import type { PackageFile } from './facts.ts';
+import { programWarnings } from './host_checks.ts';
 import type { Login } from './login.ts';
 
 /** The name tells version and processor, because this machine may have no dpkg. The host checks that it is true. */
@@ -13,7 +14,8 @@ const NAME = /^skein_(\d[^_]*)_([a-z\d]+)\.deb$/;
 /**
  * apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
  * The second try is for a host with old package lists or an interrupted dpkg.
- * HAProxy comes without its own service. If apt cannot give it, the node says so at the first domain.
+ * `apt-get update` does not wait for its lock, which cloud-init or apt-daily may hold at the first boot. So it is repeated.
+ * Then come the programs that only some features need, each with its version. HAProxy comes without its own service.
  */
 const INSTALL = `
 folder=$(mktemp -d /var/tmp/skein.XXXXXX) && cd "$folder" || exit
@@ -24,23 +26,39 @@ cat >skein.deb && [ "$(wc -c <skein.deb)" = "$2" ] || { echo "the package did no
   { echo "the file is not the package of skein $1" >&2; exit 1; }
 chmod a+rX . skein.deb
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
-install() {
-  apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 -o Dpkg::Options::=--force-confold ./skein.deb
+get() { apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 "$@"; }
+install() { get -o Dpkg::Options::=--force-confold ./skein.deb; }
+update() {
+  [ ! -e updated ] || return 0
+  for try in $(seq 120); do
+    apt-get update -q -o Acquire::Retries=0 >updated 2>&1 || ! grep -q 'Could not get lock' updated || { sleep 5; continue; }
+    break
+  done
 }
+also() { command -v "$1" || get -o Acquire::Retries=0 "$1" || { update; get -o Acquire::Retries=0 "$1"; }; }
 finish() {
-  PATH=$PATH:/usr/local/sbin:/usr/sbin
-  command -v haproxy || systemctl cat haproxy.service || {
-    systemctl mask --runtime haproxy.service &&
-      apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 -o Acquire::Retries=0 haproxy
-    systemctl unmask --runtime --no-reload haproxy.service
-    systemctl disable haproxy.service
-  }
+  {
+    also rsync
+    also restic
+    command -v haproxy || systemctl cat haproxy.service || {
+      systemctl mask --runtime haproxy.service && also haproxy
+      systemctl unmask --runtime --no-reload haproxy.service
+      systemctl disable haproxy.service
+    }
+  } >/dev/null 2>&1
+  echo "has rsync $(rsync --version 2>/dev/null | head -n 1)"
+  echo "has restic $(restic version 2>/dev/null | head -n 1)"
+  echo "has haproxy $(haproxy -v 2>/dev/null | head -n 1)"
   exit 0
-} >/dev/null 2>&1
+}
 install >first 2>&1 && finish
-{ dpkg --force-confold --configure -a; apt-get update -q; } >/dev/null 2>&1
+dpkg --force-confold --configure -a >/dev/null 2>&1
+update
 install >second 2>&1 && finish
-{ echo "apt could not install the package:"; tail -n 12 first; echo "After apt-get update:"; tail -n 6 second; } >&2
+{
+  echo "apt could not install the package:"; tail -n 12 first
+  echo "After apt-get update:"; grep '^[EW]:' updated | tail -n 3; tail -n 6 second
+} >&2
 exit 1`;
 
 /** @param named without any, the packages of this version in the current folder */
@@ -70,7 +88,11 @@ async function describe(path: string): Promise<PackageFile> {
   return { path, version, architecture };
 }
 
-export async function installPackage(login: Login, { path, version }: PackageFile): Promise<void> {
+/** @returns a warning for each further program that is missing or too old */
+export async function installPackage(
+  login: Login,
+  { path, version }: PackageFile,
+): Promise<readonly string[]> {
   const { size } = await stat(path);
-  await login.run(INSTALL, [version, String(size)], createReadStream(path));
+  return programWarnings(await login.run(INSTALL, [version, String(size)], createReadStream(path)));
 }

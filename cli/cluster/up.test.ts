@@ -1,5 +1,8 @@
-import { expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
 import { skein } from '../test/fake_daemon.ts';
+import { programWarnings } from './host_checks.ts';
 
 it.each([
   ['-- -v', 125, "cannot use '-v' as a host"],
@@ -14,4 +17,26 @@ it.each([
   // There is no ssh in this path.
   const ran = await skein(['cluster', 'up', ...line.split(' ')], { env: { PATH: '/nonexistent' } });
   expect(ran).toEqual({ code, stdout: '', stderr: expect.stringContaining(text) });
+});
+
+it('passes on the user that a cloud image names when it refuses root', async () => {
+  const folder = mkdtempSync(`${tmpdir()}/skt-up-`);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(`${folder}/ssh`, '#!/bin/sh\necho "Log in as debian."; exit 142\n', { mode: 0o755 });
+  writeFileSync(`${folder}/skein_1.2.0_amd64.deb`, '');
+  const line = ['cluster', 'up', '--dry-run', `--package=${folder}/skein_1.2.0_amd64.deb`, 'root@a'];
+  const { code, stderr } = await skein(line, { env: { PATH: folder } });
+  expect([code, stderr]).toEqual([1, expect.stringContaining('root@a: Log in as debian.')]);
+});
+
+it('warns of programs that are missing or too old', () => {
+  const lines = (restic: string, haproxy: string) =>
+    `has rsync rsync  version 3.2.7  protocol version 31\nhas restic ${restic}\nhas haproxy ${haproxy}\n`;
+  expect(programWarnings(lines('restic 0.14.0 compiled with go1.19.8', 'HAProxy version 3.0.11-1'))).toEqual(
+    [],
+  );
+  expect(programWarnings(lines('', 'HAProxy version 2.4.24-0ubuntu0.22.04.1'))).toEqual([
+    'apt could not install restic, which backups need: install it there',
+    'haproxy 2.4.24 is too old for domains: install 2.6 or later there',
+  ]);
 });

@@ -2,7 +2,7 @@
 // They take minutes, so only the long run has them.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -178,30 +178,22 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout:
     expect(await fails(...THREE)).toContain('the package is older');
   });
 
-  it.runIf(existsSync('/usr/bin/restic'))('brings a cluster back from its backups', async () => {
+  it('brings a cluster back from its backups', async () => {
     const keys = join(folder, 'backup.env');
     const two = ['--package', newer, 'root@h1', 'admin@h2'];
     const wipe = () =>
       onAll('skein swarm leave --force && skein system prune -af && skein volume prune -af || true');
     writeFileSync(keys, 'RESTIC_PASSWORD=of-restic\nSKEIN_PASSPHRASE=of-the-managers\n');
     await run(`${projectRoot}deploy/web-image.sh`, [join(folder, 'web.tar')]);
-    await servers.put(
-      1,
-      keys,
-      join(folder, 'key'),
-      servers.knownHosts,
-      '/usr/bin/restic',
-      join(folder, 'web.tar'),
-    );
+    await servers.put(1, keys, join(folder, 'key'), servers.knownHosts, join(folder, 'web.tar'));
     await wipe();
     await succeeds(...two);
     const target =
       'sftp:root@10.0.0.3:backups --keys-file backup.env --ssh-key key --known-hosts known_hosts';
     const set = `skein backup set ${target}`;
-    await expect(servers.sh(1, set)).rejects.toThrow('apt-get install restic');
     await servers.sh(
       1,
-      `install restic /usr/bin
+      `rsync --version
       skein image import web.tar web:1
       skein service create --name db --init --constraint node.role==manager --mount src=data,dst=/data web:1 /bin/sleep 9999
       echo kept >/var/lib/skein/volumes/data/_data/file

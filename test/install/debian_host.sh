@@ -16,8 +16,8 @@ CACHE=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/roots
 ADDRESS=10.0.0.${NUMBER:-1}
 BOOT_SECONDS=120
 INSTALLED=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl${NUMBER:+,openssh-server,sudo,iproute2,iptables,jq}
-# What the package depends on and recommends, HAProxy, and restic for servers. apt finds them on the host as if it had fetched them.
-FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic})
+# What the package depends on and recommends, HAProxy, and restic and rsync for servers. apt finds them on the host as if it had fetched them.
+FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic rsync})
 
 die() { printf 'debian host: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || die "must run as root"
