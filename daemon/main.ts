@@ -75,6 +75,7 @@ async function main(): Promise<void> {
       process.stdout.write(
         `configuration OK${invocation.hasFile ? '' : ` (there is no ${invocation.path})`}\n`,
       );
+      process.stdout.write(invocation.understood.map((line) => `  ${line}\n`).join(''));
       return;
     case 'add-ssh-account':
       await addAccount();

@@ -41,6 +41,24 @@ test.each([
   });
 });
 
+test("dockerd's other spellings are read", async () => {
+  const tls = '"tls": true, "tlscacert": "/a", "tlscert": "/b", "tlskey": "/c"';
+  const { logLevel, hosts } = await read(`{"log-level": "WARNING", "hosts": ["tcp://127.0.0.1"], ${tls}}`);
+  expect([logLevel, hosts]).toEqual(['warn', ['tcp://127.0.0.1:2376']]);
+  expect((await read('{"debug": true, "log-level": "info"}')).logLevel).toBe('debug');
+  expect((await read('{"debug": false, "log-level": "error"}')).logLevel).toBe('error');
+});
+
+test('--validate lists what was understood, without passwords', async () => {
+  writeFileSync(
+    path,
+    '{"mtu": 1400, "labels": ["a=b@c"], "proxies": {"http-proxy": "http://me:s@cret@a:1"}}',
+  );
+  expect(await readInvocation(['--validate', '--mtu=1300'], { SKEIN_ETC: etc })).toMatchObject({
+    understood: ['--mtu=1300  (flag)', '--label=a=b@c', '--http-proxy=http://***@a:1'],
+  });
+});
+
 test('a flag replaces its key', async () => {
   const { root, labels, logDriver, mtu } = await read(
     EXAMPLE,

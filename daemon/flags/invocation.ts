@@ -8,8 +8,13 @@ import { badSettings, readSettings, type Setting, settingsPath } from './setting
 
 export type Invocation =
   | { readonly kind: 'run'; readonly options: DaemonOptions }
-  | { readonly kind: 'validate'; readonly path: string; readonly hasFile: boolean }
   | { readonly kind: 'add-ssh-account' }
+  | {
+      readonly kind: 'validate';
+      readonly path: string;
+      readonly hasFile: boolean;
+      readonly understood: readonly string[];
+    }
   | { readonly kind: 'help' }
   | { readonly kind: 'version' };
 
@@ -36,8 +41,26 @@ export async function readInvocation(argv: readonly string[], env: NodeJS.Proces
       () => true,
       (error: unknown) => !hasErrno(error, 'ENOENT'),
     ));
-  const options = readOptions(merged(flags, hasFile ? await readSettings(path) : [], path));
-  return flags.validate ? { kind: 'validate', path, hasFile } : { kind: 'run', options };
+  const values = merged(flags, hasFile ? await readSettings(path) : [], path);
+  const options = readOptions(values);
+  return flags.validate
+    ? { kind: 'validate', path, hasFile, understood: flagLines(values, flags) }
+    : { kind: 'run', options };
+}
+
+/** What skeind would run with, as flags with their source. The options of a log driver may hold a token. */
+function flagLines(values: FlagValues, flags: FlagValues): readonly string[] {
+  return Object.entries(values)
+    .filter(([name]) => name !== 'validate' && name !== 'config-file')
+    .flatMap(([name, value]) =>
+      [value].flat().map((one) => {
+        const shown = String(one)
+          .replace(/[^/]*@/, name.endsWith('-proxy') || name === 'registry-mirror' ? '***@' : '$&')
+          .replace(/^([^=]*(?:token|password|key)[^=]*=).*/is, name === 'log-opt' ? '$1***' : '$&')
+          .replace(/\p{Cc}/gu, '?');
+        return `--${name}${one === true ? '' : `=${shown}`}${name in flags ? '  (flag)' : ''}`;
+      }),
+    );
 }
 
 function merged(flags: FlagValues, settings: readonly Setting[], path: string): FlagValues {
@@ -47,6 +70,8 @@ function merged(flags: FlagValues, settings: readonly Setting[], path: string): 
   const parts = settings
     .map((setting) => ({ ...setting, values: valuesOf(setting, path) }))
     .filter(({ key }) => !(key === 'log-opts' && hasOtherDriver));
+  // As for dockerd, `debug` wins over `log-level`.
+  parts.sort((one, other) => Number(one.key === 'debug') - Number(other.key === 'debug'));
   const all: FlagValues = Object.assign({}, ...parts.map(({ values }) => values), flags);
   for (const name of Object.keys(all).filter((one) => !(one in flags))) {
     const group = GROUPS.find((names) => names.includes(name)) ?? [name];

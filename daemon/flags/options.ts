@@ -59,8 +59,8 @@ The daemon of skein: a worker and the API on every node, and a manager where the
 
 Options:
       --config-file FILE       Settings with dockerd's keys; flags win (default /etc/skein/daemon.json)
-      --validate               Check the settings and the flags, and end
       --add-ssh-account        Make the account skein, to which the keys of grants log in, and end
+      --validate               Check the settings and the flags, print them, and end
       --root DIR               State (default ${DEFAULT_ROOT})
       --data-root DIR          The same as --root
       --exec-root DIR          Run-time files (default ${DEFAULT_EXEC_ROOT})

@@ -9,7 +9,6 @@ const SAME_NAME = [
   'group',
   'docker-paths',
   'pidfile',
-  'log-level',
   'log-driver',
   'cgroup-parent',
   'runtime',
@@ -27,12 +26,20 @@ const SAME_NAME = [
   'tlscert',
   'tlskey',
 ];
+/** dockerd knows these too. */
+const OTHER_LEVELS: ReadonlyMap<string, string> = new Map([
+  ['trace', 'debug'],
+  ['warning', 'warn'],
+  ['panic', 'fatal'],
+]);
 const PROXIES = ['http-proxy', 'https-proxy', 'no-proxy'];
 
 export const SETTING_KEYS: ReadonlyMap<string, ToFlags> = new Map([
   ...SAME_NAME.map((name) => [name, one(name)] as const),
   ['data-root', one('root')],
-  ['hosts', list('host')],
+  ['hosts', list('host', host)],
+  ['log-level', (value) => one('log-level')(logLevel(text(value)))],
+  ['debug', (value) => (isOn(value) ? ['--log-level=debug'] : [])],
   ['labels', list('label')],
   ['node-generic-resources', list('node-generic-resource')],
   ['registry-mirrors', list('registry-mirror')],
@@ -44,6 +51,7 @@ export const SETTING_KEYS: ReadonlyMap<string, ToFlags> = new Map([
   ['log-opts', (value) => entries(value).map(([name, item]) => `--log-opt=${name}=${text(item)}`)],
   ['default-ulimits', (value) => entries(value).map(ulimit)],
   ['proxies', (value) => entries(value, PROXIES).flatMap(([name, item]) => one(name)(item))],
+  ['tls', always('skeind serves the network only with TLS')],
   ['tlsverify', always('skeind always verifies clients')],
   ['live-restore', always('containers always outlive skeind')],
 ]);
@@ -69,6 +77,24 @@ function always(reason: string): ToFlags {
     }
     return [];
   };
+}
+
+function isOn(value: unknown): boolean {
+  if (typeof value !== 'boolean') {
+    throw new Error('it takes true or false');
+  }
+  return value;
+}
+
+function logLevel(given: string): string {
+  const level = given.toLowerCase();
+  return OTHER_LEVELS.get(level) ?? level;
+}
+
+/** An address without a port has Docker's port for TLS. */
+function host(value: unknown): string {
+  const given = text(value).trim();
+  return /^tcp:\/\/(?:[^:/]+|\[[^\]]+\]):?$/.test(given) ? `${given.replace(/:$/, '')}:2376` : given;
 }
 
 function text(value: unknown): string {
