@@ -239,7 +239,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /auth': deploy('route'),
   'GET /skein/images/makers': view('cluster'),
   'GET /skein/images/volumes': deploy('cluster'),
-  'GET /skein/images/shipped': deploy('cluster'),
+  'GET /skein/images/shipped': deploy(find.shippedArchive),
   'GET /skein/images/:id/parts/:part': ADMIN,
   'POST /skein/images/prune': ADMIN,
 

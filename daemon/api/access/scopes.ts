@@ -1,6 +1,7 @@
 // Finds the object of a request and its stack, and refuses the objects of other stacks. A scope returns the object's whole
 // id, so the route and the forwarder cannot mean another one.
 import { stackOf } from '../../../shared/access/reach/reach.ts';
+import { carrierName } from '../../../shared/api/shipped_files.ts';
 import { assert, SkeinError } from '../../../shared/errors.ts';
 import { taskContainerId } from '../../../shared/ids.ts';
 import { ownsStack } from '../../../shared/model/access.ts';
@@ -11,6 +12,7 @@ import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { noSuchContainer } from '../../../worker/plain_container/errors.ts';
 import { PlainContainer } from '../../../worker/plain_container/plain_container.ts';
 import { findContainer } from '../containers/find_container.ts';
+import { type ImageRightsBackend, imageRights } from '../images/image_rights.ts';
 import { inspectVolumeAt } from '../remote/ask_node.ts';
 import type { RemoteBackend, RemoteContainers } from '../remote/remote_containers.ts';
 import type { Query } from '../request.ts';
@@ -20,7 +22,7 @@ import { refuseClosedTask } from './closed_task.ts';
 import { requireAdmin, requireStack } from './refusals.ts';
 import { isPublicLabel } from './shown/labels.ts';
 
-export type ScopeBackend = RemoteBackend & VolumeBackend;
+export type ScopeBackend = RemoteBackend & VolumeBackend & ImageRightsBackend;
 
 export interface Asked {
   readonly caller: Caller;
@@ -118,6 +120,12 @@ export function processes(asked: Asked): Promise<Found> {
     requireAdmin(asked.caller, 'top with other options than aux or -ef');
   }
   return openContainer(asked);
+}
+
+/** The list of an archive has the names and digests of its files. */
+export async function shippedArchive({ query, backend, context }: Asked): Promise<Found> {
+  await imageRights(backend, context())?.checkUse(carrierName(query.string('archive')));
+  return {};
 }
 
 export function ownCommand({ ref, caller, commands }: Asked): Found {

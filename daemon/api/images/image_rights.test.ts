@@ -114,6 +114,10 @@ describe("another stack's image", () => {
     expect(bed.images.find(foreignId)?.repoTags).toHaveLength(2);
   });
 
+  it('shows no list of shipped files', async () => {
+    expect(await ask('ci', 'GET /skein/images/shipped?archive=billing_x.1')).toMatch(/^403/);
+  });
+
   it('cannot be mounted as shipped files', async () => {
     const Labels = { 'skein.files.image': `localhost/skein-files:shop_x.1@${foreignId}` };
     const mount = { Type: 'volume', Source: 'shop_x', Target: '/x', VolumeOptions: { Labels } };
