@@ -78,6 +78,18 @@ test('both logs say who ran what where, whatever the client claims', async () =>
   );
 });
 
+test('a command on another node answers a client that asks for no upgrade', async () => {
+  const post = async (path: string, json: object) => {
+    const flags = ['-fsS', '-m', '30', '-H', 'content-type: application/json', '-d', JSON.stringify(json)];
+    return (await run('curl', [...flags, '--unix-socket', socketOf('h2'), `http://skein${path}`])).stdout;
+  };
+  const made = await post(`/containers/${await replicaOn('h3')}/exec`, {
+    Cmd: ['echo', 'hello'],
+    AttachStdout: true,
+  });
+  expect(await post(`/exec/${JSON.parse(made).Id}/start`, {})).toContain('hello');
+});
+
 test('a large copy takes a direct channel in both directions, and arrives whole', async () => {
   const docker = new Docker(dockerClients()[0] ?? expect.unreachable(), socketOf('h2'));
   const folder = await mkdtemp(join(tmpdir(), 'skt-copy-'));

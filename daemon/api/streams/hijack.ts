@@ -51,7 +51,8 @@ export function takeConnection({ socket }: IncomingMessage): Duplex {
   for (const event of ['data', 'end', 'drain', 'timeout']) {
     socket.removeAllListeners(event);
   }
-  socket.setTimeout(0);
+  // The channel of a manager is a plain stream, without time-outs.
+  socket.setTimeout?.(0);
   return socket;
 }
 
