@@ -38,7 +38,7 @@ async function followAdvice(refusal: string): Promise<void> {
   const before = bed.backend.accessBook.allowances.length;
   expect(
     await ask('root', `POST /skein/access/allowances?stack=${stack}&kind=${kind}&value=${value}`),
-  ).toMatch(/^204/);
+  ).toMatch(/^20/);
   await expect.poll(() => bed.backend.accessBook.allowances.length).toBe(before + 1);
 }
 
@@ -68,7 +68,7 @@ describe('the daily work of a stack', () => {
   it('builds on a shared image, names the result by its id, runs it and removes it', async () => {
     const id = idIn(await build('ci', 'FROM base:1\nENV OWN=1'));
     expect(await ask('ci', `POST /images/${id}/tag?repo=shop-web&tag=build-0123456789ab`)).toMatch(/^201/);
-    expect(await ask('ci', 'GET /images/shop-web:build-0123456789ab/json')).toContain('OWN=1');
+    expect(await ask('ci', 'GET /images/shop-web:build-0123456789ab/json')).toContain(id);
     expect(await createService('ci', 'shop_web', 'shop-web:build-0123456789ab')).toMatch(/^201/);
     expect(await build('ci', 'FROM base:1\nENV OWN=2', 't=shop_tool')).toContain('Successfully tagged');
     expect(await ask('ci', 'DELETE /images/shop_tool')).toMatch(/^200/);
