@@ -22,7 +22,7 @@ const ALONE = [
   'daemon/api/containers/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'manager/free_memory.test.ts',
-  'manager/certificates/acme/client.test.ts',
+  'manager/certificates/acme/{client,pebble}.test.ts',
   'manager/store/tables/freeze.test.ts',
   'shared/identity/unwatched.test.ts',
   'test/hostile/bad_frames.test.ts',

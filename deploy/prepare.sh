@@ -84,6 +84,12 @@ if [ "${1:-}" = --test ]; then
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
   deploy/haproxy-3.sh || say "Debian 13's HAProxy cannot be fetched: the proxy will be tested with one version"
   deploy/debian-13.sh /var/cache/skein-test/ntfy ntfy || say "Debian 13's ntfy cannot be fetched: the long test of alerts will be skipped"
+  deploy/debian-13.sh /var/cache/skein-test/acme acme.sh pebble || say "Debian 13's acme.sh and pebble cannot be fetched: their tests will be skipped"
+  if [ ! -x /usr/sbin/knotd ]; then
+    ensure_packages knot || say "knot cannot be installed: the tests of the DNS challenge will be skipped"
+    systemctl disable knot.service >/dev/null 2>&1 || true
+  fi
+  ensure_packages knot-dnsutils || say "knot's tools cannot be installed: the tests of the DNS challenge will be skipped"
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
   deploy/mariadb-image.sh || say "the image of MariaDB cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"

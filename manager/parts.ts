@@ -1,6 +1,8 @@
 // Builds the parts of a manager that need neither disk nor network: the store, the services, and the leader's
 // control loops. `running_manager.ts` adds raft and the servers. The simulator builds the same parts on a simulated
 // network.
+import { hostname } from 'node:os';
+import { hookSearchPath } from '../shared/acme_hook.ts';
 import type { Clock } from '../shared/clock.ts';
 import type { Identity } from '../shared/identity/identity.ts';
 import { makeJoinToken } from '../shared/identity/token.ts';
@@ -20,6 +22,8 @@ import { RootRotator } from './ca/root_rotator.ts';
 import { CaServer } from './ca/server.ts';
 import { connectAcme } from './certificates/acme/client.ts';
 import { Orderer } from './certificates/acme/orderer.ts';
+import { hookRunner } from './certificates/dns/hook.ts';
+import { nameServers } from './certificates/dns/name_servers.ts';
 import { CertificateKeeper } from './certificates/keeper.ts';
 import { ControlApi } from './control/control_api.ts';
 import type { MoveDependencies } from './data_moves/attempt.ts';
@@ -147,6 +151,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     new Orderer({
       ...loop('acme'),
       connect: (settings, signal) => connectAcme(clock, settings, signal),
+      runHook: hookRunner({ clock, hostname: hostname(), searchPath: hookSearchPath(process.env) }),
+      nameServers: nameServers(),
       tokensAt: (nodeId) => dispatcher.sessions.get(nodeId)?.tokens ?? [],
     }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),

@@ -9,6 +9,7 @@ const LONGER = files([
   'backup_volumes',
   'certificates',
   'database',
+  'dns_challenge',
   'domains',
   'figures',
   'force',

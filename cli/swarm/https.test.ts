@@ -4,14 +4,14 @@ import { FakeDaemon, skein } from '../test/fake_daemon.ts';
 const ACME = { 'skein.acme.directory': 'https://ca.test', 'skein.acme.root': 'pem' };
 const ENTRY = { 'skein.entry-constraints': 'node.role==worker' };
 
-async function swarm(line: string) {
+async function swarm(line: string, stdin = '') {
   const daemon = await FakeDaemon.start();
   onTestFinished(() => daemon.stop());
   daemon.answers = {
     'GET /swarm': { json: { Version: { Index: 1 }, Spec: { Labels: { ...ACME, ...ENTRY } } } },
     'POST /swarm/update': {},
   };
-  const { stderr } = await skein(['swarm', ...line.split(' ')], { host: daemon.host });
+  const { stderr } = await skein(['swarm', ...line.split(' ')], { host: daemon.host, stdin });
   return { stderr, body: daemon.asked.find(({ method }) => method === 'POST')?.body };
 }
 
@@ -27,10 +27,33 @@ it.each([
 
 it.each([
   ['update --acme=false --acme-email a@example.com', 'cannot be combined'],
+  ['update --acme=false --acme-dns dns_cf', 'cannot be combined'],
+  ['update --acme-dns-keys-file - --acme-eab-key-file -', 'only one option'],
+  ['update --acme-dns-keys-file -', 'is empty'],
   ['init --acme', 'needs --acme-email'],
   ['init --force-new-cluster --acme=false', 'change them afterwards'],
 ])('swarm %s is refused', async (line, message) => {
   expect(await swarm(line)).toEqual({ stderr: expect.stringContaining(message), body: undefined });
+});
+
+it('keys travel beside the labels', async () => {
+  const dns = await swarm('update --acme-dns dns_cf --acme-dns-keys-file -', 'CF_Token=word\r\n');
+  expect(dns.body).toHaveProperty('Labels', { ...ACME, ...ENTRY, 'skein.acme.dns': 'dns_cf' });
+  expect(dns.body).toHaveProperty('AcmeKeys', { DNS: 'CF_Token=word\n' });
+  const binding = await swarm(
+    'update --acme-eab-kid kid --acme-eab-key-file - --acme-dns-keys-file=',
+    'key\n',
+  );
+  expect(binding.body).toHaveProperty('AcmeKeys', { DNS: '', EAB: 'key' });
+});
+
+it('a key that is given in place of its file is not repeated', async () => {
+  const { stderr, body } = await swarm('update --acme-eab-key-file c2VjcmV0');
+  expect([stderr.includes('never an argument'), stderr.includes('c2VjcmV0'), body]).toEqual([
+    true,
+    false,
+    undefined,
+  ]);
 });
 
 it('domain ls says once why private names are not ordered', async () => {

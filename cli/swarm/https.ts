@@ -3,6 +3,7 @@ import { ACME_LABELS, acmeSettings, ENTRY_LABEL, entryConstraints } from '../../
 import type { ClusterSpec } from '../client/types.ts';
 import { UsageError } from '../errors.ts';
 import { list, text, toggle, type Values } from '../flags/flag.ts';
+import { ACME_KEY_FLAGS, type AcmeKeyFlags, keyedLabels } from './acme_keys.ts';
 import { readPem } from './flags.ts';
 import { frontLines } from './front.ts';
 
@@ -17,18 +18,20 @@ export const HTTPS_FLAGS = {
 /** An empty value removes its setting. @throws UsageError */
 export async function withHttps(
   spec: ClusterSpec,
-  flags: Values<typeof HTTPS_FLAGS>,
+  flags: Values<typeof HTTPS_FLAGS> & AcmeKeyFlags,
   changed: (name: keyof typeof HTTPS_FLAGS) => boolean,
 ): Promise<ClusterSpec> {
   const { 'acme-email': email, 'acme-directory': directory, 'acme-root': root } = flags;
   const isOff = changed('acme') && !flags.acme;
-  if (isOff && (email || directory || root)) {
+  const hasKeyed = Object.keys(ACME_KEY_FLAGS).some((name) => Reflect.get(flags, name));
+  if (isOff && (email || directory || root || hasKeyed)) {
     throw new UsageError('--acme=false cannot be combined with other --acme options');
   }
   const changes = Object.entries({
     [ACME_LABELS.email]: isOff ? '' : email?.trim(),
     [ACME_LABELS.directory]: isOff ? '' : directory?.trim(),
     [ACME_LABELS.root]: isOff ? '' : root && (await readPem(root)),
+    ...keyedLabels(flags, isOff),
     [ENTRY_LABEL]: changed('entry-constraint') ? flags['entry-constraint'].join('\n') : undefined,
   }).filter(([, value]) => value !== undefined);
   const labels = { ...spec.Labels };
@@ -52,6 +55,9 @@ export function httpsLines({ Labels: labels = {} }: ClusterSpec): readonly strin
     ...(acme ? [`   ACME Directory: ${acme.directory}`] : []),
     ...(acme?.email ? [`   ACME Email: ${acme.email}`] : []),
     ...frontLines(labels),
+    ...(acme?.dns ? [`   ACME DNS Hook: ${acme.dns.hook}`] : []),
+    ...(acme?.dns?.resolver ? [`   ACME DNS Resolver: ${acme.dns.resolver}`] : []),
+    ...(acme?.binding ? [`   ACME External Account: ${acme.binding.id}`] : []),
     ...entryConstraints(labels).map((constraint) => `   Entry Constraint: ${constraint}`),
   ];
   return lines.length === 0 ? [] : ['  HTTPS:', ...lines];

@@ -2,6 +2,7 @@
 import type { Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
+import { ACME_KEY_FLAGS, readAcmeKeys } from './acme_keys.ts';
 import { changeSpec, SPEC_FLAGS } from './flags.ts';
 import { FRONT_FLAGS, withFront } from './front.ts';
 import { HTTPS_FLAGS, withHttps } from './https.ts';
@@ -9,7 +10,14 @@ import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 import { PRIVILEGE_FLAGS, withPrivileges } from './privileges.ts';
 import { LOG_KEEP_FLAGS, withLogKeep } from './log_keep.ts';
 
-const FLAGS = { ...SPEC_FLAGS, ...PRIVILEGE_FLAGS, ...HTTPS_FLAGS, ...FRONT_FLAGS, ...LOG_KEEP_FLAGS };
+const FLAGS = {
+  ...SPEC_FLAGS,
+  ...PRIVILEGE_FLAGS,
+  ...HTTPS_FLAGS,
+  ...ACME_KEY_FLAGS,
+  ...FRONT_FLAGS,
+  ...LOG_KEEP_FLAGS,
+};
 
 export const command = defineCommand({
   usage: 'swarm update [OPTIONS]',
@@ -20,21 +28,23 @@ export const command = defineCommand({
     ['swarm update --autolock=true', 'restarted managers wait for the key that this prints'],
     ['swarm update --cert-expiry 720h', 'give node certificates thirty days'],
     ['swarm update --allow-privilege devices', 'let services use --device'],
-    ['swarm update --acme-email ops@example.com', "get the certificates of domains from Let's Encrypt"],
     ['swarm update --trusted-proxy 192.0.2.0/24', 'believe what a CDN there says about clients'],
+    ['swarm update --acme-email YOUR_ADDRESS', "get the certificates of domains from Let's Encrypt"],
+    ['swarm update --acme-dns dns_cf --acme-dns-keys-file cf.env', 'also for wildcards, by DNS'],
   ],
   flags: FLAGS,
   args: { min: 0, max: 0 },
-  async run({ api, stdout }, { flags, changed }) {
+  async run({ api, stdin, stdout }, { flags, changed }) {
     const names = Object.keys(FLAGS).filter((name): name is keyof typeof FLAGS => name in FLAGS);
     if (!names.some((name) => changed(name))) {
       throw new UsageError('nothing to update: give at least one option');
     }
+    const keys = await readAcmeKeys(flags, stdin);
     const { Version, Spec } = await api.get<Swarm>('/swarm');
     const spec = await withLogKeep(api, withPrivileges(withFront(Spec, flags, changed), flags), flags);
     await api.post('/swarm/update', {
       query: { version: Version.Index },
-      body: await changeSpec(await withHttps(spec, flags, changed), flags, changed),
+      body: { ...(await changeSpec(await withHttps(spec, flags, changed), flags, changed)), ...keys },
     });
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {

@@ -2,7 +2,9 @@
 import { once } from 'node:events';
 import { readFile, statfs } from 'node:fs/promises';
 import { createConnection } from 'node:net';
-import { endsWithin } from '../../shared/async/time_limit.ts';
+import { findHook, hookSearchPath } from '../../shared/acme_hook.ts';
+import { ACME_LABELS } from '../../shared/api/https_labels.ts';
+import { endsWithin, withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { parseCertificates } from '../../shared/identity/certificate.ts';
@@ -59,7 +61,7 @@ export async function examine(
   const beganAt = clock.now();
   const identity = node.standing()?.identity;
   const others = node.status().remoteManagers.filter(({ nodeId }) => nodeId !== identity?.nodeId);
-  const [disk, managers, networks, api] = await Promise.all([
+  const [disk, managers, networks, api, dnsHookProblem] = await Promise.all([
     statfs(root),
     Promise.all((skipsLinks ? [] : others).map((manager) => ifSilent(clock, manager))),
     skipsLinks || identity === undefined
@@ -71,6 +73,7 @@ export async function examine(
           isCutOff: false,
         })),
     apiLife(apiCertificate),
+    identity?.role === 'manager' ? hookProblem(clock, node) : undefined,
   ]);
   const own =
     identity === undefined
@@ -95,8 +98,20 @@ export async function examine(
       .flatMap((image, index) => (images.find(image) === undefined ? [index] : [])),
     dockerSettings: await dockerSettings(),
     sshProblem: await sshProblem(),
+    ...(dnsHookProblem !== undefined && { dnsHookProblem }),
     endedAt: clock.now(),
   };
+}
+
+/** Any manager may lead at the next renewal. */
+async function hookProblem(clock: Clock, node: ExamineDependencies['node']): Promise<string | undefined> {
+  // A manager that cannot read the cluster has a finding of its own.
+  const cluster = await withTimeLimit({ clock, limitMs: CONNECT_MS }, async (signal) =>
+    node.control().getCluster({ peer: { kind: 'local' }, signal }),
+  ).catch(() => undefined);
+  const name = cluster?.spec.labels[ACME_LABELS.dns];
+  const hook = name ? await findHook(name, hookSearchPath(process.env)) : undefined;
+  return hook?.kind === 'unusable' ? hook.problem : undefined;
 }
 
 function lifeOf(kind: CertificateLife['kind'], pem: string): readonly CertificateLife[] {

@@ -28,3 +28,10 @@ export class OrderError extends Error {
     this.retryAfterMs = retryAfterMs;
   }
 }
+
+/** The CA has looked for the TXT record in vain. */
+export class DnsRefusal extends OrderError {
+  constructor(message: string) {
+    super('refused', message);
+  }
+}

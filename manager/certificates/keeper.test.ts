@@ -3,7 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { NO_META, node } from '../../test/support/objects.ts';
 import { readBundle } from './bundle.ts';
 import { DAY } from './test/fake_ca.ts';
-import { ACME, HOST, scene, upgraded } from './test/scene.ts';
+import { ACME, DNS, HOST, scene, upgraded } from './test/scene.ts';
 
 const textOf = ({ data }: { readonly data: Uint8Array }) => Buffer.from(data).toString();
 
@@ -126,6 +126,13 @@ it.each([
   [{ 'skein.acme.root': 'text' }, 'needs --acme-directory'],
   [{ ...ACME, 'skein.acme.root': 'text' }, 'no certificate in PEM'],
   [{ ...ACME, 'skein.acme.root': 'BEGIN PRIVATE KEY' }, 'holds a private key'],
+  [{ 'skein.acme.email': 'ops@Example.com' }, "Let's Encrypt refuses addresses at Example.com"],
+  [{ 'skein.acme.dns': 'dns_cf' }, 'needs --acme-email'],
+  [{ ...ACME, 'skein.acme.dns': '../hook' }, 'absolute path'],
+  [{ ...ACME, 'skein.acme.dns-resolver': '192.0.2.1' }, 'needs --acme-dns'],
+  [{ ...DNS, 'skein.acme.dns-resolver': 'ns.test:53' }, 'give an IP address'],
+  [{ ...DNS, 'skein.acme.dns-resolver': '192.0.2.1:0' }, 'give an IP address'],
+  [{ ...ACME, 'skein.acme.eab-kid': 'kid' }, 'needs both'],
   [{ 'skein.acme.mail': 'a@example.com' }, 'unknown label'],
   [{ 'skein.entry-constraints': 'node.role==worker\nedge' }, 'invalid --entry-constraint'],
 ])('the settings %j are refused', async (labels, message) => {

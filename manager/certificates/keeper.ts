@@ -1,5 +1,5 @@
-// The leader's loop that gives each routed host a certificate at once: a brought one, or one of the local CA. It also
-// removes those that nobody needs. It never waits for another machine: `acme/orderer.ts` does.
+// The leader's loop that gives each routed host a certificate at once: a brought one, its wildcard's, or one of the local CA.
+// It also removes those that nobody needs. It never waits for another machine: `acme/orderer.ts` does.
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import { type Certificate, ISSUERS_ID } from '../../shared/model/certificate.ts';
@@ -15,6 +15,7 @@ import { namesCovering } from './bundle.ts';
 import { isOrdered, localSigningTime, removalTime } from './policy.ts';
 import { changesSettings, settingsOf } from './served.ts';
 import { localRoot, signLocally } from './signing.ts';
+import { coveringWildcard, hostsConcerned, sharedCertificate } from './wildcards.ts';
 
 export interface KeeperDependencies extends DueLoopDependencies {
   readonly random: Random;
@@ -73,7 +74,7 @@ export class CertificateKeeper implements Startable {
       return this.brought.note(change.object) ? [NO_HOST] : [];
     }
     if (change.table === 'certificate') {
-      return [change.object.id];
+      return hostsConcerned(this.dependencies.store.view, change);
     }
     return changesSettings(change) ? this.allHosts() : [];
   }
@@ -130,13 +131,21 @@ export class CertificateKeeper implements Startable {
     // Clients would not trust the local CA either, and an expired certificate shows what is wrong.
     const brought = covering.find(({ notAfter }) => notAfter > now) ?? (hasCa ? undefined : covering[0]);
     const isDue = now >= localSigningTime(stored.issued) || (stored.isRenewalAsked && !hasCa);
+    const wildcard = coveringWildcard(store.view, stored.id);
+    const shared =
+      wildcard === undefined ? undefined : sharedCertificate(store.view.get('certificate', wildcard), now);
     const issued =
-      brought === undefined && isDue ? await signLocally(root, stored.id, now, random) : stored.issued;
+      shared ??
+      (brought === undefined && isDue ? await signLocally(root, stored.id, now, random) : stored.issued);
     await this.change(stored, {
       brought,
       issued,
       unusedSince: undefined,
-      ...(!hasCa && { order: undefined, failure: undefined, isRenewalAsked: false }),
+      ...((!hasCa || wildcard !== undefined) && {
+        order: undefined,
+        failure: undefined,
+        isRenewalAsked: false,
+      }),
     });
     const againAt = brought?.notAfter ?? localSigningTime(issued);
     return againAt > now ? againAt : undefined;

@@ -6,12 +6,11 @@ import type {
   AcmeAccount,
   AcmeFailure,
   Certificate,
-  CertificateFacts,
   IssuedCertificate,
   Issuers,
 } from '../../shared/model/certificate.ts';
 import { beginningOf } from '../../shared/text.ts';
-import { OrderError, type Setback } from './errors.ts';
+import { DnsRefusal, OrderError, type Setback } from './errors.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -31,7 +30,12 @@ const MAX_IMPOSED_MS = 7 * DAY_MS;
 const ALLOWANCE = { orders: 250, refillMs: 36_000 };
 /** A service that comes back within this time finds its back-off, and its ACME certificate while that is valid. */
 const KEPT_UNUSED = { leastMs: 7 * DAY_MS, mostMs: 90 * DAY_MS };
-const MAX_REASON_LENGTH = 600;
+/** Room for the problems of both challenges. */
+const MAX_REASON_LENGTH = 1_000;
+/** Whatever the CA advises, so much of a certificate's life is left for retries. */
+const RESERVED_PART_OF_LIFE = 1 / 12;
+/** The resolvers of Let's Encrypt remember a record so long. */
+const RECORD_CACHE_MS = 60_000;
 
 /** Top-level names that are reserved, or that private networks use and ICANN does not give out. */
 const PRIVATE_NAME =
@@ -39,9 +43,9 @@ const PRIVATE_NAME =
 const LETS_ENCRYPT = /^https:\/\/[^/]+\.letsencrypt\.org\//i;
 
 /** Undefined if the CA may sign the name. Another CA than Let's Encrypt may be a private one. */
-export function whyNotOrdered(host: string, { directory }: AcmeSettings): string | undefined {
-  if (host.startsWith('*.')) {
-    return 'a wildcard cannot be ordered over HTTP: bring its certificate as a secret';
+export function whyNotOrdered(host: string, { directory, dns }: AcmeSettings): string | undefined {
+  if (host.startsWith('*.') && dns === undefined) {
+    return 'a wildcard needs the DNS challenge: give --acme-dns, or bring its certificate as a secret';
   }
   return LETS_ENCRYPT.test(directory) && PRIVATE_NAME.test(host)
     ? "Let's Encrypt signs only public names, so the local CA signs private ones"
@@ -52,8 +56,32 @@ export function isOrdered(host: string, settings: AcmeSettings | undefined): boo
   return settings !== undefined && whyNotOrdered(host, settings) === undefined;
 }
 
-export function renewalTime({ notBefore, notAfter }: CertificateFacts): number {
-  return Math.round(notBefore + ((notAfter - notBefore) * 2) / 3);
+export function isLetsEncrypt({ directory }: AcmeSettings): boolean {
+  return LETS_ENCRYPT.test(directory);
+}
+
+/** How long an order waits after another one has used the name of its record. */
+export function recordCacheMs(settings: AcmeSettings): number {
+  return isLetsEncrypt(settings) ? RECORD_CACHE_MS : 0;
+}
+
+export function renewalTime({ notBefore, notAfter, renewAt }: IssuedCertificate): number {
+  return renewAt ?? Math.round(notBefore + ((notAfter - notBefore) * 2) / 3);
+}
+
+export interface RenewalWindow {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Certificates spread evenly over the window, and each keeps its place when the CA is asked again. */
+export function advisedTime(
+  { pem, notBefore, notAfter }: IssuedCertificate,
+  { start, end }: RenewalWindow,
+): number {
+  const place = createHash('sha256').update(pem).digest().readUInt32BE() / 2 ** 32;
+  const latest = Math.min(end, notAfter - (notAfter - notBefore) * RESERVED_PART_OF_LIFE);
+  return Math.round(Math.max(notBefore, Math.min(start + (latest - start) * place, latest)));
 }
 
 /** The local CA replaces another CA's certificate only at its end, because fewer clients trust the local one. */
@@ -66,7 +94,7 @@ export function removalTime(issued: IssuedCertificate | undefined, unusedSince: 
   return unusedSince + Math.min(Math.max(usefulMs, KEPT_UNUSED.leastMs), KEPT_UNUSED.mostMs);
 }
 
-/** When to turn to the CA for this host. Undefined: never. */
+/** When to order for this host, unless a wildcard covers it. Undefined: never. */
 export function attemptTime(
   certificate: Certificate,
   issuers: Issuers,
@@ -105,7 +133,7 @@ function allowanceTime({ restedAt }: AcmeAccount): number {
 }
 
 export function nextFailure(
-  { failure: before, issued }: Pick<Certificate, 'failure' | 'issued'>,
+  { failure: before, issued, order }: Pick<Certificate, 'failure' | 'issued' | 'order'>,
   error: unknown,
   settings: AcmeSettings,
   now: number,
@@ -119,12 +147,14 @@ export function nextFailure(
   const byLifeMs = issued ? Math.round((issued.notAfter - issued.notBefore) * partOfLife) : mostMs;
   const earlier = standing(before, settings)?.count ?? 0;
   const ownMs = Math.min(firstMs * 2 ** Math.min(earlier, doublings), Math.max(byLifeMs, leastMs), mostMs);
+  const reason = order?.dnsProblem ? `${order.dnsProblem}. Over HTTP, ${message}` : message;
   return {
-    reason: beginningOf(message.replace(/\p{Cc}+/gu, ' '), MAX_REASON_LENGTH),
+    reason: beginningOf(reason.replace(/\p{Cc}+/gu, ' '), MAX_REASON_LENGTH),
     count: earlier < doublings ? earlier + 1 : earlier,
     retryAt: now + Math.max(ownMs, Math.min(retryAfterMs, MAX_IMPOSED_MS)),
     isImposed: retryAfterMs > 0,
     settings: digestOf(settings),
+    ...(error instanceof DnsRefusal && { isDnsRefused: true }),
   };
 }
 
@@ -133,6 +163,10 @@ export function standing(failure: AcmeFailure | undefined, settings: AcmeSetting
   return failure !== undefined && failure.settings === digestOf(settings) ? failure : undefined;
 }
 
-function digestOf({ directory, email, rootPem }: AcmeSettings): string {
-  return createHash('sha256').update([directory, email, rootPem].join('\n')).digest('base64url');
+function digestOf({ directory, email, rootPem, dns, binding }: AcmeSettings): string {
+  // Without the later settings, it is the digest that 1.1.0 makes.
+  const later = dns || binding ? [JSON.stringify([dns, binding])] : [];
+  return createHash('sha256')
+    .update([directory, email, rootPem, ...later].join('\n'))
+    .digest('base64url');
 }

@@ -1,6 +1,7 @@
 // Reads from the store what the entry nodes serve, and which CA is set up.
 import { type AcmeSettings, acmeSettings } from '../../shared/api/https_labels.ts';
 import { ISSUERS_ID } from '../../shared/model/certificate.ts';
+import type { Cluster } from '../../shared/model/cluster.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import { same } from '../../shared/model/same.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
@@ -23,13 +24,17 @@ export function managersKnowChallenges(view: ReadView): boolean {
 }
 
 export function settingsOf(view: ReadView): AcmeSettings | undefined {
-  return acmeSettings(clusterOf(view)?.spec.labels ?? {});
+  return settingsIn(clusterOf(view));
+}
+
+function settingsIn(cluster: Cluster | undefined): AcmeSettings | undefined {
+  return acmeSettings(cluster?.spec.labels ?? {}, cluster?.acmeKeys);
 }
 
 export function changesSettings(change: StoreChange): boolean {
   return (
     change.table === 'cluster' &&
     change.action === 'update' &&
-    !same(acmeSettings(change.previous.spec.labels), acmeSettings(change.object.spec.labels))
+    !same(settingsIn(change.previous), settingsIn(change.object))
   );
 }

@@ -3,6 +3,7 @@ import { type CertificateFacts, ISSUERS_ID } from '../../shared/model/certificat
 import type { ReadView } from '../store/api.ts';
 import { localSigningTime, renewalTime, standing, whyNotOrdered } from './policy.ts';
 import { settingsOf } from './served.ts';
+import { coveringWildcard } from './wildcards.ts';
 
 export interface CertificateStatus extends CertificateFacts {
   /** Of the certificate that is served now. */
@@ -29,7 +30,7 @@ export function certificateStatus(view: ReadView, host: string): CertificateStat
   if (certificate?.issued === undefined) {
     return undefined;
   }
-  const { issued, order, isRenewalAsked } = certificate;
+  const { issued } = certificate;
   const served: CertificateStatus = {
     ...factsOf(issued),
     source: issued.directory === '' ? 'local' : 'acme',
@@ -44,8 +45,10 @@ export function certificateStatus(view: ReadView, host: string): CertificateStat
   if (note !== undefined) {
     return { ...served, note };
   }
+  const ordered = view.get('certificate', coveringWildcard(view, host) ?? host) ?? certificate;
+  const { order, isRenewalAsked } = ordered;
   const failure =
-    standing(view.get('issuers', ISSUERS_ID)?.failure, settings) ?? standing(certificate.failure, settings);
+    standing(view.get('issuers', ISSUERS_ID)?.failure, settings) ?? standing(ordered.failure, settings);
   return {
     ...served,
     renewAt: renewalTime(issued),

@@ -1,4 +1,5 @@
 // Tells whether the store holds something that a manager before 1.1.0 would lose, or would open to everybody.
+import { ACME_LABELS } from '../../shared/api/https_labels.ts';
 import { isBound } from '../../shared/api/port_address.ts';
 import type { Feature } from '../../shared/model/features.ts';
 import { isProtected } from '../../shared/model/networks/domains.ts';
@@ -21,11 +22,12 @@ export function excludesEarlierManagers(view: ReadView): boolean {
 
 /**
  * A manager before 1.2.0 cannot read these tables, and would drop the marks of data from each record that it writes.
- * As the leader, it would serve protected domains to everybody.
+ * As the leader, it would serve protected domains to everybody, and lose the keys of ACME.
  */
 export function featureSince120(view: ReadView): Feature | undefined {
   const specs = view.servicesWithDomains().flatMap(({ spec, previousSpec = spec }) => [spec, previousSpec]);
-  if (specs.some(isProtected)) {
+  const labels = clusterOf(view)?.spec.labels ?? {};
+  if (specs.some(isProtected) || labels[ACME_LABELS.dns] || labels[ACME_LABELS.bindingId]) {
     return 'domain-rules';
   }
   if (view.count('access') > 0) {

@@ -34,6 +34,7 @@ const life = (kind: 'node' | 'api' | 'root', from: number, to: number) => ({
 
 it.each<[string, Partial<NodeFacts>]>([
   ['', {}],
+  ['warning domains', { dnsHookProblem: 'acme.sh is missing' }],
   ['warning disk', disk({ freeBytes: 9 * GIB })],
   ['', disk({ bytes: 10_000 * GIB, freeBytes: 500 * GIB })],
   ['critical disk', disk({ freeBytes: GIB / 4 })],

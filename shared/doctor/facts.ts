@@ -60,6 +60,8 @@ export interface NodeFacts {
   readonly missingImages: readonly number[];
   readonly dockerSettings?: DockerSettings;
   readonly sshProblem?: SshProblem | undefined;
+  /** Why this manager could not run the hook of `--acme-dns`. */
+  readonly dnsHookProblem?: string;
 }
 
 /** @throws SkeinError `bad-field` */
@@ -102,6 +104,7 @@ export function readNodeFacts(json: unknown): NodeFacts {
       dockerSettings: { unset: keys('unset'), unknown: keys('unknown') },
     }),
     sshProblem: SSH_PROBLEMS.find((one) => one === fields.string('sshProblem')),
+    ...(fields.has('dnsHookProblem') && { dnsHookProblem: text(fields.string('dnsHookProblem')) }),
     missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
   };
 }

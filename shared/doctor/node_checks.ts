@@ -62,6 +62,7 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
     ...checkDisk(facts),
     ...checkSettings(facts),
     ...checkSsh(facts.sshProblem),
+    ...checkDnsHook(facts),
     ...facts.missingParts.map((part): Local => {
       const [severity, problem, command] = PARTS[part];
       return { severity, check: 'kernel', aspect: part, problem, command };
@@ -84,6 +85,13 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
       }),
     ),
   ].map((finding) => ({ ...finding, node }));
+}
+
+function checkDnsHook({ dnsHookProblem }: NodeFacts): readonly Local[] {
+  const problem = `As the leader, this manager could not run the DNS hook: ${dnsHookProblem}.`;
+  return dnsHookProblem === undefined
+    ? []
+    : [{ severity: 'warning', check: 'domains', aspect: 'dns-hook', problem, command: 'skein info' }];
 }
 
 function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts): readonly Local[] {

@@ -138,6 +138,7 @@ const control: Cases<typeof controlMethods> = {
       rotateManagerToken: fc.boolean(),
       rotateUnlockKey: fc.boolean(),
       signingCa: record({ certPem: values.text, keyPem: values.text }),
+      acmeKeys: record({ dns: values.text, binding: values.text }),
     }),
     model.cluster,
   ],

@@ -103,6 +103,8 @@ const NAMES_AN_OBJECT =
 /** Values for flags whose kind does not tell what they take. FILE is a file that exists. */
 const VALUES: Readonly<Record<string, string>> = {
   'acme-directory': 'https://127.0.0.1:1/dir',
+  'acme-dns-keys-file': 'FILE',
+  'acme-eab-key-file': 'FILE',
   'acme-email': 'ops@example.com',
   'acme-root': 'FILE',
   'add-host': 'db:10.0.0.9',

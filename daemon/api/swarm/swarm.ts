@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { ClusterBackend } from '../backend.ts';
 import {
+  readAcmeKeys,
   readClusterSpec,
   readInitRequest,
   readJoinRequest,
@@ -43,6 +44,7 @@ export function swarmRoutes(app: FastifyInstance, backend: ClusterBackend): void
         version: query.version(),
         spec,
         ...readSigningCa(json),
+        ...readAcmeKeys(json),
         rotateWorkerToken: query.boolean('rotateWorkerToken'),
         rotateManagerToken: query.boolean('rotateManagerToken'),
         rotateUnlockKey: query.boolean('rotateManagerUnlockKey'),

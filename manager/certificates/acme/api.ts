@@ -1,6 +1,7 @@
 // What the leader needs of an ACME CA (RFC 8555). Each call is one short step, so that any leader can take the next.
 import type { AcmeSettings } from '../../../shared/api/https_labels.ts';
 import type { AcmeAccount } from '../../../shared/model/certificate.ts';
+import type { RenewalWindow } from '../policy.ts';
 
 export type Login = Pick<AcmeAccount, 'url' | 'keyPem'>;
 
@@ -10,7 +11,7 @@ export interface Challenge {
 }
 
 export type OrderState =
-  | { readonly kind: 'unproven'; readonly http: Challenge }
+  | { readonly kind: 'unproven'; readonly http: Challenge | undefined; readonly dns: Challenge | undefined }
   | { readonly kind: 'busy' }
   | { readonly kind: 'proven'; readonly finalize: (requestPem: string) => Promise<unknown> }
   | { readonly kind: 'issued'; readonly chainPem: string };
@@ -19,8 +20,13 @@ export type OrderState =
 export interface AcmeCa {
   openAccount(keyPem: string): Promise<Pick<AcmeAccount, 'url' | 'thumbprint'>>;
   updateEmail(login: Login): Promise<void>;
-  /** @returns the order's URL */
-  placeOrder(login: Login, host: string): Promise<string>;
+  /**
+   * @param replacedPem the certificate of this CA that the order renews
+   * @returns the order's URL
+   */
+  placeOrder(login: Login, host: string, replacedPem?: string): Promise<string>;
+  /** Undefined if the CA gives no advice. `retryAfterMs` is 0 if it names no time for the next question. */
+  askAdvice(pem: string): Promise<(RenewalWindow & { readonly retryAfterMs: number }) | undefined>;
   readOrder(login: Login, url: string): Promise<OrderState>;
 }
 

@@ -1,5 +1,6 @@
 // One attempt to get the certificate of a host. It asks the CA for the state of the order before each step, so it can
 // begin wherever an earlier attempt or leader has stopped.
+import { createHash } from 'node:crypto';
 import { errorMessage } from '../../../shared/errors.ts';
 import { createKey } from '../../../shared/identity/keys.ts';
 import type {
@@ -12,10 +13,12 @@ import { hasFeature } from '../../../shared/model/features.ts';
 import { isUp, type Node } from '../../../shared/model/node.ts';
 import { entryNodes } from '../../store/routes.ts';
 import { readBundle } from '../bundle.ts';
+import type { ChallengeRecords } from '../dns/records.ts';
 import { OrderError } from '../errors.ts';
-import { afterOrder, nextFailure, renewalTime, usesAllowance } from '../policy.ts';
+import { afterOrder, nextFailure, recordCacheMs, renewalTime, standing, usesAllowance } from '../policy.ts';
 import { managersKnowChallenges } from '../served.ts';
 import { requestFor } from '../signing.ts';
+import type { Challenge, OrderState } from './api.ts';
 import type { AcmeDependencies, AcmeSession } from './session.ts';
 
 /** Longer than the leader needs to find a node down. */
@@ -23,14 +26,23 @@ const ENTRY_WAIT = { everyMs: 250, times: 120 };
 /** The pauses between looks at an order double. Together they take a minute and a half. */
 const POLL = { firstMs: 250, longestMs: 8_000, times: 16 };
 
+type Unproven = Extract<OrderState, { readonly kind: 'unproven' }>;
+
 export class Attempt {
   private readonly dependencies: AcmeDependencies;
   private readonly session: AcmeSession;
+  private readonly records: ChallengeRecords;
   private readonly stored: Certificate;
 
-  constructor(dependencies: AcmeDependencies, session: AcmeSession, stored: Certificate) {
+  constructor(
+    dependencies: AcmeDependencies,
+    session: AcmeSession,
+    records: ChallengeRecords,
+    stored: Certificate,
+  ) {
     this.dependencies = dependencies;
     this.session = session;
+    this.records = records;
     this.stored = stored;
   }
 
@@ -49,7 +61,8 @@ export class Attempt {
         await this.keep(await this.follow(account, order));
       }
     } catch (error) {
-      const failure = nextFailure(stored, error, session.settings, store.now());
+      const { order } = store.view.get('certificate', stored.id) ?? stored;
+      const failure = nextFailure({ ...stored, order }, error, session.settings, store.now());
       const isOver = error instanceof OrderError && error.setback === 'refused';
       await session.changeCertificate(stored.id, { failure, ...(isOver && { order: undefined }) });
       await session.forgetIfClosed(account, error);
@@ -60,13 +73,18 @@ export class Attempt {
   /** Undefined if other hosts have used up the account's allowance. */
   private async place(account: AcmeAccount): Promise<OpenOrder | undefined> {
     const { session, stored } = this;
-    await this.awaitEntryNodes(account);
+    const failure = standing(stored.failure, session.settings);
+    const dnsProblem = failure?.isDnsRefused && !stored.id.startsWith('*.') ? failure.reason : undefined;
+    if (session.settings.dns === undefined) {
+      await this.awaitEntryNodes(account);
+    }
     if (usesAllowance(stored, session.settings) && !(await this.takeAllowance())) {
       return undefined;
     }
     const keyPem = await createKey();
-    const url = await session.ask((ca) => ca.placeOrder(account, stored.id));
-    const order = { thumbprint: account.thumbprint, url, keyPem };
+    const replacedPem = stored.issued?.directory === account.directory ? stored.issued.pem : undefined;
+    const url = await session.ask((ca) => ca.placeOrder(account, stored.id, replacedPem));
+    const order = { thumbprint: account.thumbprint, url, keyPem, ...(dnsProblem && { dnsProblem }) };
     await session.changeCertificate(stored.id, { order });
     return order;
   }
@@ -89,12 +107,8 @@ export class Attempt {
         return this.checked(`${state.chainPem}\n${keyPem}`);
       }
       if (state.kind === 'unproven' && !isCheckAsked) {
-        const token = managersKnowChallenges(this.dependencies.store.view) ? state.http.token : undefined;
-        if (token !== undefined) {
-          await session.changeCertificate(this.stored.id, { order: { ...order, token } });
-        }
-        await this.awaitEntryNodes(account, token);
-        await session.ask(state.http.askForCheck).catch(async (error: unknown) => {
+        const { askForCheck } = await this.prepare(account, order, state);
+        await session.ask(askForCheck).catch(async (error: unknown) => {
           // The check that an earlier leader asked for may have ended just now.
           if ((await session.ask((ca) => ca.readOrder(account, url))).kind === 'unproven') {
             throw error;
@@ -108,6 +122,42 @@ export class Attempt {
       await this.dependencies.clock.sleep(Math.min(POLL.firstMs * 2 ** look, POLL.longestMs), session.signal);
     }
     throw new OrderError('unavailable', 'the CA has not finished the order yet');
+  }
+
+  /** Makes one challenge ready for the CA's check: that of the DNS if it can be, or else that of HTTP. */
+  private async prepare(account: AcmeAccount, order: OpenOrder, { http, dns }: Unproven): Promise<Challenge> {
+    const { store, log } = this.dependencies;
+    const { session, records } = this;
+    const { settings, signal } = session;
+    const host = this.stored.id;
+    let { dnsProblem } = order;
+    if (settings.dns !== undefined && dns !== undefined && (dnsProblem === undefined || http === undefined)) {
+      try {
+        const value = createHash('sha256').update(`${dns.token}.${account.thumbprint}`).digest('base64url');
+        await records.publish(host, value, settings.dns, recordCacheMs(settings), signal);
+        return dns;
+      } catch (error) {
+        if (http === undefined || signal.aborted) {
+          throw error;
+        }
+        dnsProblem = errorMessage(error);
+        log.warn({ host, error: dnsProblem }, 'the DNS challenge failed, so HTTP is tried');
+      }
+    }
+    if (http === undefined) {
+      throw new OrderError(
+        'refused',
+        'the CA offers no check over HTTP: give --acme-dns, or bring the certificate as a secret',
+      );
+    }
+    const token = managersKnowChallenges(store.view) ? http.token : undefined;
+    if (token !== undefined) {
+      await session.changeCertificate(host, {
+        order: { ...order, token, ...(dnsProblem && { dnsProblem }) },
+      });
+    }
+    await this.awaitEntryNodes(account, token);
+    return http;
   }
 
   private checked(pem: string): IssuedCertificate {

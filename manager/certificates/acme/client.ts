@@ -5,13 +5,26 @@ import type { AcmeSettings } from '../../../shared/api/https_labels.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { readCertificates } from '../bundle.ts';
-import { OrderError } from '../errors.ts';
+import { DnsRefusal, OrderError } from '../errors.ts';
 import type { AcmeCa, Login, OrderState } from './api.ts';
-import { answerError, connectionError, isStaleNonce, problemText } from './problems.ts';
+import {
+  answerError,
+  connectionError,
+  fieldOf,
+  isStaleNonce,
+  NEEDS_BINDING,
+  problemText,
+  retryAfterMs,
+} from './problems.ts';
+import { certificateId, readWindow } from './renewal_info.ts';
 
+/** Tokens have 43 characters. */
+const TOKEN = /^[\w-]{1,128}$/;
 const REQUEST_LIMIT_MS = 30_000;
 /** A chain has a few KiB. */
 const MAX_ANSWER_BYTES = 256 * 1024;
+/** A CA may begin to give advice, or move it. */
+const DIRECTORY_LIFE_MS = 6 * 3_600_000;
 
 export async function connectAcme(
   clock: Clock,
@@ -30,10 +43,23 @@ export async function connectAcme(
     }
     return last.client;
   };
+  const directory = directoryReader(acme.axios, clock, directoryUrl);
   return {
     async openAccount(accountKey) {
-      const client = new acme.Client({ directoryUrl, accountKey });
-      await client.createAccount({ termsOfServiceAgreed: true, contact });
+      const { binding } = settings;
+      if (binding === undefined && (await directory()).needsBinding) {
+        throw new OrderError('refused', NEEDS_BINDING);
+      }
+      const client = new acme.Client({
+        directoryUrl,
+        accountKey,
+        ...(binding && { externalAccountBinding: { kid: binding.id, hmacKey: binding.key } }),
+      });
+      await client.createAccount({ termsOfServiceAgreed: true, contact }).catch((error: unknown) => {
+        throw binding && error instanceof OrderError && error.setback === 'refused'
+          ? new OrderError('refused', `${error.message}: check --acme-eab-kid and --acme-eab-key-file`)
+          : error;
+      });
       const publicKey = JSON.stringify(acme.crypto.getJwk(accountKey));
       return {
         url: client.getAccountUrl(),
@@ -43,12 +69,56 @@ export async function connectAcme(
     async updateEmail(login) {
       await clientOf(login).updateAccount({ contact });
     },
-    async placeOrder(login, host) {
-      const { url } = await clientOf(login).createOrder({ identifiers: [{ type: 'dns', value: host }] });
-      return url;
+    async placeOrder(login, host, replacedPem) {
+      const replaces = replacedPem && (await directory()).adviceUrl && certificateId(replacedPem);
+      return (await placeOrder(clientOf(login), host, replaces)).url;
+    },
+    async askAdvice(pem) {
+      const { adviceUrl } = await directory();
+      const id = adviceUrl && certificateId(pem);
+      if (!id) {
+        return undefined;
+      }
+      const { data, headers } = await acme.axios.get<unknown>(`${adviceUrl.replace(/\/$/, '')}/${id}`);
+      return {
+        ...readWindow(data),
+        retryAfterMs: retryAfterMs(String(headers['retry-after'] ?? ''), clock.now()),
+      };
     },
     readOrder: (login, url) => readOrder(clientOf(login), url),
   };
+}
+
+/** The library keeps its copy of the directory to itself, and knows nothing of ARI. */
+function directoryReader(axios: typeof Acme.axios, clock: Clock, url: string) {
+  let last: { readonly at: number; readonly data: unknown } | undefined;
+  return async () => {
+    if (last === undefined || clock.monotonic() - last.at > DIRECTORY_LIFE_MS) {
+      last = { at: clock.monotonic(), data: (await axios.get<unknown>(url)).data };
+    }
+    const meta: unknown = Reflect.get(Object(last.data), 'meta');
+    return {
+      adviceUrl: fieldOf(last.data, 'renewalInfo'),
+      needsBinding: Reflect.get(Object(meta), 'externalAccountRequired') === true,
+    };
+  };
+}
+
+async function placeOrder(
+  client: Acme.Client,
+  host: string,
+  replaces: string | undefined,
+): Promise<Acme.Order> {
+  const request = { identifiers: [{ type: 'dns', value: host }], ...(replaces && { replaces }) };
+  try {
+    return await client.createOrder(request);
+  } catch (error) {
+    // The certificate may be of another account, or a lost order has replaced it. CAs differ in how they say so.
+    if (replaces && error instanceof OrderError && error.retryAfterMs === 0) {
+      return placeOrder(client, host, undefined);
+    }
+    throw error;
+  }
 }
 
 /**
@@ -107,23 +177,21 @@ async function readOrder(client: Acme.Client, url: string): Promise<OrderState> 
     ...order,
     authorizations: order.authorizations.slice(0, 1),
   });
-  const challenge = proof?.challenges.find(({ type }) => type === 'http-01');
+  const challenges = proof?.challenges ?? [];
   if (order.status !== 'pending') {
-    throw new OrderError(
-      'refused',
-      problemText(challenge?.error ?? order.error) ?? 'the CA has ended the order',
-    );
+    const failed = challenges.find(({ error }) => error !== undefined);
+    const text = problemText(failed?.error ?? order.error, failed?.type) ?? 'the CA has ended the order';
+    throw failed?.type === 'dns-01' ? new DnsRefusal(text) : new OrderError('refused', text);
   }
-  if (proof?.status !== 'pending') {
+  if (proof?.status !== 'pending' || challenges.some(({ status }) => status !== 'pending')) {
     return { kind: 'busy' };
   }
-  if (challenge === undefined) {
-    throw new OrderError('refused', 'the CA offers no check over HTTP: bring the certificate as a secret');
-  }
-  return challenge.status === 'pending'
-    ? {
-        kind: 'unproven',
-        http: { token: challenge.token, askForCheck: () => client.completeChallenge(challenge) },
-      }
-    : { kind: 'busy' };
+  const offered = (wanted: string) => {
+    const challenge = challenges.find(({ type }) => type === wanted);
+    if (challenge !== undefined && !TOKEN.test(challenge.token)) {
+      throw new OrderError('refused', 'the CA names a token that is not base64url');
+    }
+    return challenge && { token: challenge.token, askForCheck: () => client.completeChallenge(challenge) };
+  };
+  return { kind: 'unproven', http: offered('http-01'), dns: offered('dns-01') };
 }

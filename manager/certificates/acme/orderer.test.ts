@@ -192,7 +192,7 @@ it('orders four names at a time with one account, and counts them', async () => 
   const { ca, store, route, set, until } = await scene();
   const open: number[] = [];
   ca.hook = () => open.push(ca.count('order') - ca.count('download'));
-  await set({ 'skein.acme.email': 'ops@example.com' });
+  await set({ 'skein.acme.email': 'ops@mail.example.com' });
   const begunAt = store.now();
   await route(Array.from({ length: 9 }, (_, at) => `h${at}.example.com`).join());
   await until(() => ca.count('download') === 9);
@@ -207,7 +207,7 @@ it.each(['localhost', 'a.localhost', 'a.test', 'db.internal', '*.example.com'])(
   "does not ask Let's Encrypt for %s, and says so",
   async (host) => {
     const { connect, clock, route, set, servedBy, status } = await scene();
-    await set({ 'skein.acme.email': 'ops@example.com' });
+    await set({ 'skein.acme.email': 'ops@mail.example.com' });
     await route(host);
     await servedBy('local', host);
     await clock.advance(120_000);

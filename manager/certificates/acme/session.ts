@@ -10,12 +10,12 @@ import {
 } from '../../../shared/model/certificate.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { once } from '../../../shared/once.ts';
-import type { DueLoopDependencies } from '../../store/loops/due_loop.ts';
+import type { RecordsDependencies } from '../dns/records.ts';
 import { OrderError } from '../errors.ts';
 import { nextFailure, standing } from '../policy.ts';
 import type { AcmeCa, ConnectAcme } from './api.ts';
 
-export interface AcmeDependencies extends DueLoopDependencies {
+export interface AcmeDependencies extends RecordsDependencies {
   readonly connect: ConnectAcme;
   /** Of the challenges that this node's proxy answers, as it has told this leader. */
   readonly tokensAt: (nodeId: Id) => readonly string[];
@@ -53,7 +53,9 @@ export class AcmeSession {
     const { settings } = this;
     return this.logins.run(async () => {
       const { account: stored, failure: before } = store.view.get('issuers', ISSUERS_ID) ?? {};
-      const known = stored?.directory === settings.directory ? stored : undefined;
+      // An account is bound when it is opened, and stays so.
+      const isBound = settings.binding === undefined || settings.binding.id === stored?.bindingId;
+      const known = stored?.directory === settings.directory && isBound ? stored : undefined;
       if (known?.email === settings.email && before === undefined) {
         return known;
       }
@@ -107,10 +109,18 @@ export class AcmeSession {
 
   /** The key is stored only with its URL. A leader that dies in between leaves an empty account, which does no harm. */
   private async open(): Promise<AcmeAccount> {
-    const { directory, email } = this.settings;
+    const { directory, email, binding } = this.settings;
     const keyPem = await createKey();
     const { url, thumbprint } = await this.ask((ca) => ca.openAccount(keyPem));
-    return { directory, email, url, keyPem, thumbprint, restedAt: 0 };
+    return {
+      directory,
+      email,
+      url,
+      keyPem,
+      thumbprint,
+      restedAt: 0,
+      ...(binding && { bindingId: binding.id }),
+    };
   }
 
   private async update(account: AcmeAccount): Promise<AcmeAccount> {

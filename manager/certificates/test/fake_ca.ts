@@ -1,18 +1,22 @@
 // An ACME CA in memory. It signs real certificates.
 import 'reflect-metadata';
+import { createHash } from 'node:crypto';
 import { Pkcs10CertificateRequest, X509CertificateGenerator } from '@peculiar/x509';
 import type { Clock } from '../../../shared/clock.ts';
 import { createKey, importKey, SIGNATURE_ALGORITHM } from '../../../shared/identity/keys.ts';
 import type { AcmeCa, Login, OrderState } from '../acme/api.ts';
-import { OrderError } from '../errors.ts';
+import { DnsRefusal, OrderError } from '../errors.ts';
 
 export const DAY = 24 * 3_600_000;
 export const STEPS = ['account', 'order', 'read', 'check', 'finalize', 'download'] as const;
-type Step = (typeof STEPS)[number] | 'email';
+type Step = (typeof STEPS)[number] | 'email' | 'advice';
 
 interface Order {
   readonly account: string;
-  isProven: boolean;
+  readonly host: string;
+  readonly replacedPem: string | undefined;
+  provenBy?: 'http' | 'dns';
+  refusal?: OrderError;
   chainPem?: string;
 }
 
@@ -22,7 +26,11 @@ export class FakeCa implements AcmeCa {
   /** May throw or wait. */
   hook: (step: Step, moment: 'before' | 'after') => unknown = () => undefined;
   lagMs = 0;
-  private readonly orders: Order[] = [];
+  /** What it says about every certificate. */
+  advice: Awaited<ReturnType<AcmeCa['askAdvice']>>;
+  /** The TXT records that it sees for a host. */
+  recordsOf: (host: string) => readonly string[] = () => [];
+  readonly orders: Order[] = [];
   private readonly clock: Clock;
 
   constructor(clock: Clock) {
@@ -44,8 +52,12 @@ export class FakeCa implements AcmeCa {
     return this.step('email', () => undefined);
   }
 
-  placeOrder({ url }: Login) {
-    return this.step('order', () => String(this.orders.push({ account: url, isProven: false }) - 1));
+  placeOrder({ url }: Login, host: string, replacedPem?: string) {
+    return this.step('order', () => String(this.orders.push({ account: url, host, replacedPem }) - 1));
+  }
+
+  askAdvice() {
+    return this.step('advice', () => this.advice);
   }
 
   async readOrder(login: Login, url: string): Promise<OrderState> {
@@ -56,15 +68,31 @@ export class FakeCa implements AcmeCa {
     if (order.chainPem !== undefined) {
       return { kind: 'issued', chainPem: await this.step('download', () => order.chainPem ?? '') };
     }
-    return order.isProven
-      ? { kind: 'proven', finalize: (pem) => this.step('finalize', () => this.sign(order, pem)) }
-      : {
-          kind: 'unproven',
-          http: {
-            token: `token-${url}`,
-            askForCheck: () => this.step('check', () => Object.assign(order, { isProven: true })),
-          },
-        };
+    if (order.refusal !== undefined) {
+      throw order.refusal;
+    }
+    if (order.provenBy !== undefined) {
+      return { kind: 'proven', finalize: (pem) => this.step('finalize', () => this.sign(order, pem)) };
+    }
+    const token = `token-${url}`;
+    const challenge = (type: 'http' | 'dns') => ({
+      token,
+      askForCheck: () => this.step('check', () => this.check(order, type, token)),
+    });
+    return {
+      kind: 'unproven',
+      http: order.host.startsWith('*.') ? undefined : challenge('http'),
+      dns: challenge('dns'),
+    };
+  }
+
+  private check(order: Order, type: 'http' | 'dns', token: string): void {
+    const value = createHash('sha256').update(`${token}.${order.account}`).digest('base64url');
+    if (type === 'http' || this.recordsOf(order.host).includes(value)) {
+      order.provenBy = type;
+    } else {
+      order.refusal = new DnsRefusal('no TXT record');
+    }
   }
 
   private async step<T>(step: Step, effect: () => T): Promise<Awaited<T>> {

@@ -3,6 +3,7 @@ import { onTestFinished, vi } from 'vitest';
 import { createRoot } from '../../../shared/identity/signing.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
+import type { AcmeKeys } from '../../../shared/model/certificate.ts';
 import type { Labels } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { seededRandom } from '../../../shared/random.ts';
@@ -14,9 +15,11 @@ import { acmeThumbprint, servedPem } from '../served.ts';
 import { signLocally } from '../signing.ts';
 import { certificateStatus } from '../status.ts';
 import { FakeCa } from './fake_ca.ts';
+import { FakeDns } from './fake_dns.ts';
 
 export const HOST = 'shop.example.com';
 export const ACME = { 'skein.acme.directory': 'https://ca.test/dir' };
+export const DNS = { ...ACME, 'skein.acme.dns': 'dns_fake' };
 
 export function upgraded(over: Partial<Node> & { readonly id: string }): Node {
   const { description, ...rest } = node(over);
@@ -33,13 +36,31 @@ export async function scene() {
     tx.create('node', upgraded({ id: 'h1', role: 'manager' })),
   );
   const ca = new FakeCa(clock);
+  const dns = new FakeDns();
+  ca.recordsOf = (host) => dns.recordsOf(host);
   const connect = vi.fn(async () => ca);
   const random = seededRandom(3);
   /** Nodes whose proxies have not taken the tokens yet. */
   const behind = new Set<string>();
-  const tokensAt = (nodeId: string) =>
-    behind.has(nodeId) ? [] : [...store.view.all('certificate')].flatMap(({ order }) => order?.token ?? []);
-  const dependencies = { store, clock, random, log: silentLogger, connect, tokensAt };
+  const tokens: string[] = [];
+  store.watch((event) => {
+    for (const change of event.kind === 'commit' ? event.commit.changes : []) {
+      if (change.table === 'certificate' && change.object.order?.token !== undefined) {
+        tokens.push(change.object.order.token);
+      }
+    }
+  });
+  const tokensAt = (nodeId: string) => (behind.has(nodeId) ? [] : tokens);
+  const dependencies = {
+    store,
+    clock,
+    random,
+    log: silentLogger,
+    connect,
+    tokensAt,
+    runHook: dns.runHook,
+    nameServers: dns,
+  };
   let loops: readonly (CertificateKeeper | Orderer)[] = [];
   /** Keys are made in other threads, so time moves only in small steps. */
   const until = (holds: () => unknown) =>
@@ -76,6 +97,7 @@ export async function scene() {
     clock,
     context,
     ca,
+    dns,
     connect,
     behind,
     stop,
@@ -100,10 +122,13 @@ export async function scene() {
         ),
       ),
     unroute: () => store.update((tx) => tx.remove('service', 'web')),
-    async set(labels: Labels) {
+    async set(labels: Labels, acmeKeys?: AcmeKeys) {
       const { meta, spec } = await api.getCluster(context);
       const kept = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false };
-      await api.updateCluster({ ...kept, version: meta.version, spec: { ...spec, labels } }, context);
+      await api.updateCluster(
+        { ...kept, version: meta.version, spec: { ...spec, labels }, ...(acmeKeys && { acmeKeys }) },
+        context,
+      );
     },
     /** The spec of a secret with a certificate of 90 days. */
     async bought(name: string, host: string, ageMs = 0) {

@@ -1,17 +1,18 @@
 // The calls on the certificates of domains, and the checks that other calls need for them. No answer has a key.
 import { readDomains } from '../../../shared/api/domain_label.ts';
-import { isCertificateSecret } from '../../../shared/api/https_labels.ts';
-import { type AcmeFailure, ISSUERS_ID } from '../../../shared/model/certificate.ts';
+import { ACME_LABELS, isCertificateSecret } from '../../../shared/api/https_labels.ts';
+import { type AcmeFailure, type AcmeKeys, ISSUERS_ID } from '../../../shared/model/certificate.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import type { Labels } from '../../../shared/model/meta.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Secret, SecretSpec } from '../../../shared/model/secret.ts';
 import type { Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { checkHttpsSettings, httpsLabels } from '../../certificates/checks.ts';
+import { checkHttpsSettings, httpsLabels, keysAfter } from '../../certificates/checks.ts';
 import { standing } from '../../certificates/policy.ts';
 import { settingsOf } from '../../certificates/served.ts';
 import { localRoot } from '../../certificates/signing.ts';
+import { coveringWildcard } from '../../certificates/wildcards.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import type { CallRunner } from '../call_runner.ts';
@@ -27,14 +28,18 @@ export async function getLocalRoot(
   return { certPem };
 }
 
-/** An open order serves this request too. */
+/** An open order serves this request too. A host under a wildcard domain renews the wildcard. */
 export function renewCertificate(calls: CallRunner, { ref }: Reference, context: CallContext): Promise<void> {
   const [domain, ...more] = readDomains(ref).domains;
   return calls.write(context, (tx) => {
     if (domain === undefined || more.length > 0 || tx.servicesByHost(domain.host).length === 0) {
       throw notFound('domain', ref);
     }
-    const [certificate, issuers] = [tx.get('certificate', domain.host), tx.get('issuers', ISSUERS_ID)];
+    const own = tx.get('certificate', domain.host);
+    const certificate = own?.brought
+      ? own
+      : tx.get('certificate', coveringWildcard(tx, domain.host) ?? domain.host);
+    const issuers = tx.get('issuers', ISSUERS_ID);
     if (certificate === undefined) {
       // Its first certificate is being made.
       return;
@@ -68,11 +73,21 @@ function withoutWait(tx: WriteTransaction, stored: AcmeFailure | undefined): Acm
 }
 
 /** @param labels of the swarm */
-export function checkHttpsChange(view: ReadView, labels: Labels): void {
+export function checkHttpsChange(view: ReadView, labels: Labels, givenKeys?: AcmeKeys): void {
   checkFrontChange(view, labels);
-  if (!same(httpsLabels(clusterOf(view)?.spec.labels ?? {}), httpsLabels(labels))) {
-    checkHttpsSettings(labels);
-    requireRelease(view, 'a setting of HTTPS');
+  const cluster = clusterOf(view);
+  const before = cluster?.spec.labels ?? {};
+  if (givenKeys === undefined && same(httpsLabels(before), httpsLabels(labels))) {
+    return;
+  }
+  checkHttpsSettings(labels, keysAfter(labels, cluster?.acmeKeys, givenKeys), before);
+  requireRelease(view, 'a setting of HTTPS');
+  const isNew = (key: string) => labels[key] && labels[key] !== before[key];
+  const problem = [ACME_LABELS.dns, ACME_LABELS.bindingId].some(isNew)
+    ? managerUpgradeProblem(view.managers(), 'domain-rules', 'a DNS hook or an external account')
+    : undefined;
+  if (problem !== undefined) {
+    throw notSupported(problem);
   }
 }
 

@@ -6,6 +6,7 @@ import { upgradeProblem } from '../../../shared/model/features.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { keysAfter } from '../../certificates/checks.ts';
 import type { ReadView } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
@@ -46,9 +47,11 @@ export class ClusterCalls {
       ? await this.make.root(present, request, context.signal)
       : { ...present, spec: request.spec };
     const updated = await this.calls.writeObject(context, 'cluster', (tx) => {
-      const cluster = checkedCluster(tx, request);
+      const { acmeKeys: storedKeys, ...cluster } = checkedCluster(tx, request);
+      const acmeKeys = keysAfter(request.spec.labels, storedKeys, request.acmeKeys);
       tx.update('cluster', {
         ...cluster,
+        ...(acmeKeys && { acmeKeys }),
         spec: prepared.spec,
         rootCa: this.rotated(prepared, request),
         unlockKey: this.unlockKey(cluster, request),
@@ -129,7 +132,7 @@ export function checkClusterChange(view: ReadView, request: UpdateRequest): void
   const stored = [...view.all('cluster')].map(({ spec }) => spec);
   // The API returns no warnings for this call.
   judgeChange(clusterChecks(view), stored, request.spec);
-  checkHttpsChange(view, request.spec.labels);
+  checkHttpsChange(view, request.spec.labels, request.acmeKeys);
   const problem = stored.some((spec) => changesRoot(spec, request))
     ? upgradeProblem(view.all('node'), 'root-rotation', 'a change of the certificate authority')
     : undefined;

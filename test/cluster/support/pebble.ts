@@ -15,6 +15,14 @@ export async function writeSelfSigned(path: string, altName: string): Promise<vo
   await run('openssl', [...line.split(' '), '-days', '90', '-keyout', `${path}.key`, '-out', `${path}.crt`]);
 }
 
+interface Variant {
+  readonly program?: string;
+  /** In place of its own, which `point` changes. */
+  readonly nameServer?: string;
+  /** The external account that it demands. */
+  readonly binding?: { readonly id: string; readonly key: string };
+}
+
 export class Pebble {
   readonly directory = `https://${clientAddress}:14000/dir`;
   /** Verifies pebble's own server. */
@@ -32,7 +40,10 @@ export class Pebble {
     this.root = `${folder}/root.crt`;
   }
 
-  async start(lifeSeconds: number): Promise<void> {
+  async start(
+    lifeSeconds: number,
+    { program = 'pebble', nameServer = NAME_SERVER, binding }: Variant = {},
+  ): Promise<void> {
     await writeSelfSigned(`${this.folder}/pebble`, `IP:${clientAddress}`);
     const pebble = {
       listenAddress: `${clientAddress}:14000`,
@@ -42,13 +53,17 @@ export class Pebble {
       httpPort: 80,
       tlsPort: 443,
       certificateValidityPeriod: lifeSeconds,
+      ...(binding && {
+        externalAccountBindingRequired: true,
+        externalAccountMACKeys: { [binding.id]: binding.key },
+      }),
     };
     await writeFile(`${this.folder}/pebble.json`, JSON.stringify({ pebble }));
     const unused = ['http01', 'https01', 'tlsalpn01', 'defaultIPv4', 'defaultIPv6'].map(
       (flag) => `-${flag}=`,
     );
     this.spawn('pebble-challtestsrv', '-dns01', NAME_SERVER, '-management', NAME_CONTROL, ...unused);
-    this.spawn('pebble', '-config', `${this.folder}/pebble.json`, '-dnsserver', NAME_SERVER);
+    this.spawn(program, '-config', `${this.folder}/pebble.json`, '-dnsserver', nameServer);
     await this.ask(this.directory);
     await writeFile(this.root, await this.ask(`https://${clientAddress}:15000/roots/0`));
   }

@@ -1,4 +1,5 @@
 // The cluster, and the requests that make, join and change one, between the Engine API's JSON and the model.
+import type { AcmeKeys } from '../../../../shared/model/certificate.ts';
 import { SkeinError } from '../../../../shared/errors.ts';
 import { refuseHidden } from '../../access/sent_back.ts';
 import { notImplemented } from '../../errors.ts';
@@ -209,4 +210,14 @@ export function writeCluster(cluster: Cluster): Record<string, unknown> {
     ...writeClusterInfo(cluster),
     JoinTokens: { Worker: joinTokens.worker, Manager: joinTokens.manager },
   };
+}
+
+/** skein's own part of an update. A key that is left out stays as it is. */
+export function readAcmeKeys(spec: Fields): { readonly acmeKeys?: AcmeKeys } {
+  const keys = spec.object('AcmeKeys');
+  const dns = keys?.optionalString('DNS');
+  const binding = keys?.optionalString('EAB');
+  return keys
+    ? { acmeKeys: { ...(dns !== undefined && { dns }), ...(binding !== undefined && { binding }) } }
+    : {};
 }
