@@ -5,7 +5,7 @@ import type { Fields } from '../fields.ts';
 import type { Caller } from './caller.ts';
 import { requireAdmin } from './refusals.ts';
 import * as find from './scopes.ts';
-import { byLabel, bySpec, byTask, inPart, ownVolumes, type Showing } from './shown/answers.ts';
+import { byLabel, bySpec, byTask, inPart, ownVolumes, type Showing, usableImage } from './shown/answers.ts';
 import * as cluster from './shown/cluster.ts';
 import * as node from './shown/node.ts';
 
@@ -226,7 +226,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /commit': ADMIN,
 
   'GET /images/json': view(find.publicFilters, inPart(node.LISTED_IMAGE)),
-  'GET /images/*/json': view('cluster', inPart(node.IMAGE)),
+  'GET /images/*/json': view('route', usableImage),
   'GET /images/*': deploy('route'),
   'POST /images/*': deploy('route'),
   'DELETE /images/*': deploy('route'),

@@ -167,6 +167,12 @@ async function volumeOn(
   return { nodeId, stack: stackOf({ labels }), what: `volume ${name}` };
 }
 
+/** The shipped files of `?archive=` are in an image. */
+export async function ownArchive({ query, backend, context }: Asked): Promise<Found> {
+  await imageRights(backend, context())?.checkUse(carrierName(query.string('archive')));
+  return {};
+}
+
 /** A filter must not tell what the answer hides. */
 export function publicFilters({ caller, query }: Asked): Found {
   for (const key of (query.filters()['label'] ?? []).map((value) => value.replace(/=.*/s, ''))) {

@@ -1,5 +1,6 @@
 // What the calls on services do for a one-off command. It gets the image of the service that it is a copy of, and it never
 // writes the files of a database whose server may run. Pure.
+import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { isOneOff, ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
 import { IMAGE_ID_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
@@ -66,7 +67,11 @@ export function completeOneOff(sources: HomeSources, decided: Decided): Decided 
 function withImageOfBlueprint(view: ReadView, service: Service): Service {
   const { labels, task } = service.spec;
   const blueprint = view.byName('service', labels[ONE_OFF_LABEL] ?? '')[0]?.spec;
-  if (blueprint?.task.container.image !== task.container.image) {
+  // The role deploy chooses the label, and must not get the login of another stack's service.
+  if (
+    blueprint?.task.container.image !== task.container.image ||
+    stackOf(blueprint) !== stackOf(service.spec)
+  ) {
     return service;
   }
   const { imagePin, registryAuth } = blueprint.task.container;

@@ -3,7 +3,7 @@ import { STACK_LABEL } from '../../../../shared/model/dependency.ts';
 import { taskContainerId } from '../../../../shared/ids.ts';
 import { fieldOf } from '../../../../shared/json_fields.ts';
 import { coversStack, type GrantSpec, ownsStack } from '../../../../shared/model/access.ts';
-import { VOLUME } from './node.ts';
+import { IMAGE, VOLUME } from './node.ts';
 import type { Shape } from './shape.ts';
 
 /** @param stack of the route's object, if its scope has found that */
@@ -44,3 +44,6 @@ export const ownVolumes: Showing = (answer, grant) => {
   const own = (Array.isArray(all) ? all : []).filter((volume) => coversStack(grant, byLabel(volume)));
   return { Volumes: inPart(VOLUME, byLabel)(own, grant, ''), Warnings: [] };
 };
+
+/** The route refuses the images of other stacks. */
+export const usableImage: Showing = (answer, { role }) => (role === 'view' ? IMAGE(answer) : answer);

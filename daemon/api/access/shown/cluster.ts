@@ -92,10 +92,7 @@ export const SWARM = fields(
   },
 );
 
-/** The reason why a channel fails may quote its address. */
-export const ALERTS = fields('Alerts Mutes', {
-  Channels: fields('Name Type Waiting', { Failure: fields('Since', { Reason: masked }) }),
-});
+export const ALERTS = fields('Alerts Mutes', { Channels: fields('Name Type Waiting Failure') });
 
 export const BACKUP_STATUS = fields('Data LeftOut PausedTasks', {
   Cluster: fields(
