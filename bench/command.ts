@@ -9,6 +9,8 @@ import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 
 const SERVICES = 10;
 const LINES = ['--version', 'service ls'];
+/** The role hides parts of every service. */
+const WITH_ROLE = '--as watcher service ls';
 
 interface Command {
   readonly what: string;
@@ -25,10 +27,10 @@ const { values } = readOptions({
 const lab = new Lab(labOptions());
 const host = new SkeinHost(lab);
 
-function commandsOf(name: string, program: string): Command[] {
+function commandsOf(name: string, program: string, lines = LINES): Command[] {
   const address = `unix://${lab.socket('h1')}`;
   const env = { ...process.env, SKEIN_HOST: address, DOCKER_HOST: address };
-  return LINES.map((line) => ({
+  return lines.map((line) => ({
     what: `${name} ${line}`,
     ask: () => run(program, line.split(' '), { env }),
   }));
@@ -49,7 +51,7 @@ async function measure(commands: readonly Command[]): Promise<{ what: string; ms
 
 const commands = [
   { what: 'an empty Node.js', ask: () => run(process.execPath, ['/dev/null'], { env: {} }) },
-  ...commandsOf('skein', `${PROJECT}/bin/skein`),
+  ...commandsOf('skein', `${PROJECT}/bin/skein`, [...LINES, WITH_ROLE]),
   ...commandsOf('docker', 'docker'),
   ...(values.beside === undefined
     ? []
@@ -66,6 +68,7 @@ try {
       Mode: { Replicated: { Replicas: 0 } },
     });
   }
+  await host.engine.call('POST', '/skein/access/grants', { Name: 'watcher', Role: 'view' });
   const times = await measure(commands);
   const rows = [['', 'median, ms'], ...times.map(({ what, ms }) => [what, ms.toFixed(0)])];
   process.stdout.write(`${values.format === 'json' ? JSON.stringify(times) : table(rows)}\n`);

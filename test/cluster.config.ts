@@ -76,6 +76,7 @@ const PAIRED = files([
   'overlay',
   'propagation',
   'refusals',
+  'roles',
   'root_rotation',
   'secrets',
   'stack',

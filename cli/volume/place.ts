@@ -20,7 +20,7 @@ export async function onNode<T>(
     throw new CliError('--node needs the name or the id of a node');
   }
   return call('/skein/node/volumes', { node }).catch((error: unknown) => {
-    throw error instanceof ApiError && error.status === 403
+    throw error instanceof ApiError && error.status === 403 && error.code === undefined
       ? new CliError(
           `${node} needs skein 1.2.0 for that: upgrade it, or run the command there without --node`,
         )

@@ -237,6 +237,14 @@ describe('a one-off command', () => {
     expect(loops.running('db-run').map((task) => hostnamesOf(loops.store.view, task))).toEqual([[]]);
   });
 
+  it("gets the registry login of its service, unless that is another stack's", async () => {
+    await loops.create('db', running({ registryAuth: 'login' }));
+    await run({});
+    await loops.create('spy', { mode: JOB, labels: { [ONE_OFF_LABEL]: 'db', 'com.docker.stack.namespace': 'shop' } });
+    const loginOf = (name: string) => loops.store.view.byName('service', name)[0]?.spec.task.container.registryAuth;
+    expect([loginOf('db-run'), loginOf('spy')]).toEqual(['login', undefined]);
+  });
+
   it('gives no home to the data of several replicas', async () => {
     await loops.create('db', { ...replicas(3), ...running({ mounts: [FILES] }) });
     await run({ mounts: [FILES], args: ['ls'] });

@@ -48,10 +48,14 @@ export class Gate {
         this.admitRequest(caller, request, reply).then(() => done(), done);
       }
     });
-    app.addHook('preHandler', (request, _reply, done) => {
+    app.addHook('preHandler', (request, reply, done) => {
       const admission = admissionOf(request.raw);
-      admission?.rule.checkBody?.(body(request, 'Request'), admission.caller);
-      done();
+      if (admission?.rule.checkBody === undefined) {
+        done();
+      } else {
+        const received = { ...admission, backend, reply };
+        admission.rule.checkBody(body(request, 'Request'), received).then(() => done(), done);
+      }
     });
     app.addHook('preSerialization', (request, reply, answer, done) => {
       this.noteCommand(request, answer);

@@ -37,7 +37,7 @@ export async function judgeNewVolume(
   node: ClusterBackend['node'],
   reply: FastifyReply,
   { driver = '', ...asked }: CreateVolume,
-  existing: () => Promise<LocalVolume | undefined>,
+  existing: () => Promise<Pick<LocalVolume, 'labels'> | undefined>,
 ): Promise<void> {
   const caller = limitedCallerOf(reply.request.raw);
   if (caller === undefined) {

@@ -1,9 +1,7 @@
 // The one table of who may call each route. A route without a row is closed to all but admins.
 // `docs/checklists/api-call.md` says how to add a row.
 import type { Role } from '../../../shared/api/access.ts';
-import type { Fields } from '../fields.ts';
-import type { Caller } from './caller.ts';
-import { requireAdmin } from './refusals.ts';
+import { type BodyCheck, judgeVolume, refusePrivileged } from './body_checks.ts';
 import * as find from './scopes.ts';
 import { byLabel, bySpec, byTask, inPart, ownVolumes, type Showing, usableImage } from './shown/answers.ts';
 import * as cluster from './shown/cluster.ts';
@@ -20,7 +18,7 @@ export interface RouteRule {
   /** `whole`: the answer has only state, or only what the scope allows. `route`: the route hides as it writes. */
   readonly shows: Showing | 'whole' | 'route';
   /** Runs before the route, and before the request goes to another node. */
-  readonly checkBody?: (json: Fields, caller: Caller) => void;
+  readonly checkBody?: BodyCheck;
 }
 
 const ADMIN: RouteRule = { role: 'admin', scope: 'cluster', shows: 'whole' };
@@ -31,12 +29,6 @@ function view(scope: RouteRule['scope'], shows: RouteRule['shows'] = 'whole'): R
 
 function deploy(scope: RouteRule['scope'], shows: RouteRule['shows'] = 'whole'): RouteRule {
   return { role: 'deploy', scope, shows };
-}
-
-function refusePrivileged(json: Fields, caller: Caller): void {
-  if (json.boolean('Privileged')) {
-    requireAdmin(caller, 'a privileged command');
-  }
 }
 
 const { own } = find;
@@ -156,7 +148,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /volumes/prune': ADMIN,
   'GET /skein/node/volumes': view(find.stackFilters, ownVolumes),
   'GET /skein/node/volumes/:name': view(own(find.volumeOfNode), inPart(node.VOLUME)),
-  'POST /skein/node/volumes/create': ADMIN,
+  'POST /skein/node/volumes/create': { ...deploy(find.nodeInQuery), checkBody: judgeVolume },
   'DELETE /skein/node/volumes/:name': deploy(own(find.volumeOfNode)),
   'PUT /skein/node/volumes/:name': ADMIN,
   'POST /skein/node/volumes/prune': ADMIN,

@@ -180,6 +180,21 @@ describe('a volume', () => {
     ]);
   });
 
+  it('is checked before another node makes it', async () => {
+    const create = (Name: string, DriverOpts = {}) =>
+      ask('ci', `POST /skein/node/volumes/create?node=${WORKER}`, {
+        Name,
+        DriverOpts,
+        Labels: { 'com.docker.stack.namespace': 'shop' },
+      });
+    expect(await create('shop_root', { type: 'none', o: 'bind', device: '/etc' })).toMatch(/^403 .*binds \/etc/);
+    expect(await create('bank_data')).toMatch(/^403 /);
+    expect(await create('shop_x_data')).toMatch(/^403 .*belongs to stack shop_x/);
+    expect(bed.forwarded.filter((call) => call.startsWith('POST'))).toEqual([]);
+    expect(await create('shop_new')).toMatch(/^201 /);
+    await bed.there.backend.volumes.remove('shop_new');
+  });
+
   it('is listed only with its stack', async () => {
     const { Volumes } = JSON.parse((await bed.ask('teller', `GET /skein/node/volumes?node=${WORKER}`)).text);
     expect(Volumes).toMatchObject([{ Name: 'bank_data' }]);
@@ -197,4 +212,19 @@ it("a network of one node is an admin's", async () => {
   expect(await ask('ci', 'POST /networks/create', network)).toMatch(/^403 .*a network of one node/);
   expect(await ask('root', 'POST /networks/create', network)).toMatch(/^201 /);
   expect(await ask('ci', 'DELETE /networks/shop_local')).toMatch(/^403 .*a network of one node/);
+});
+
+it("the manager refuses each change of another stack's object that the table leaves to it", async () => {
+  const Labels = { 'com.docker.stack.namespace': 'bank' };
+  const names = { services: 'bank_web', secrets: 'bank_key', configs: 'bank_file', networks: 'bank_net' };
+  const routes = (await allRoutes(bed.here.backend)).filter(({ method, path }) => ruleOf(method, path).role === 'deploy');
+  for (const [kind, Name] of Object.entries(names)) {
+    const { Version, Spec } = JSON.parse((await bed.ask('root', `GET /${kind}/${Name}`)).text);
+    for (const { method, path } of routes.filter((route) => route.path.includes(`/${kind}/`))) {
+      const fresh = { Name: `${Name}2`, Labels, Driver: kind === 'networks' ? 'overlay' : undefined, Data: 'eA==', TaskTemplate: { ContainerSpec: { Image: 'web' } } };
+      const body = method === 'DELETE' ? undefined : path.endsWith('/create') ? fresh : Spec;
+      const call = `${method} ${path.replace(':id', Name)}?version=${Version?.Index}`;
+      expect.soft(await ask('ci', call, body), call).toMatch(OF_BANK);
+    }
+  }
 });

@@ -135,36 +135,35 @@ export function ownCommand({ ref, caller, commands }: Asked): Found {
   return {};
 }
 
-export function volumeHere({ ref, backend }: Asked): Promise<Located> {
-  return volumeOn(backend.node.status().nodeId, ref, backend);
+/** The node of `?node=`, or this one. */
+export async function nodeInQuery({ query, remote, backend, context }: Asked): Promise<{ readonly nodeId: Id }> {
+  const ref = query.string('node');
+  const other = ref === '' ? undefined : await remote.listedNode(ref, context());
+  return { nodeId: other ?? backend.node.status().nodeId };
+}
+
+export function volumeHere(asked: Asked): Promise<Located> {
+  return locateVolume(asked.backend.node.status().nodeId, asked.ref, asked);
 }
 
 /** The volume of the path, on the node of `?node=`. */
 export async function volumeOfNode(asked: Asked): Promise<Located> {
-  return volumeOn(await askedNode(asked), asked.ref, asked.backend, asked.context);
+  return locateVolume((await nodeInQuery(asked)).nodeId, asked.ref, asked);
 }
 
 /** The volume of `?name=`, on the node of `?node=`. */
 export async function volumeInQuery(asked: Asked): Promise<Located> {
-  return volumeOn(await askedNode(asked), asked.query.string('name'), asked.backend, asked.context);
+  return locateVolume((await nodeInQuery(asked)).nodeId, asked.query.string('name'), asked);
 }
 
-async function askedNode({ query, remote, backend, context }: Asked): Promise<Id> {
-  const ref = query.string('node');
-  return (ref === '' ? undefined : await remote.listedNode(ref, context())) ?? backend.node.status().nodeId;
+async function locateVolume(nodeId: Id, name: string, { backend, context }: Asked): Promise<Located> {
+  const stack = stackOf(await volumeAt(nodeId, name, backend, context().signal));
+  return { nodeId, stack, what: `volume ${name}` };
 }
 
-async function volumeOn(
-  nodeId: Id,
-  name: string,
-  { node, volumes }: ScopeBackend,
-  context?: () => CallContext,
-): Promise<Located> {
-  const { labels } =
-    context === undefined || nodeId === node.status().nodeId
-      ? await volumes.inspect(name)
-      : await inspectVolumeAt(node.openChannel(nodeId), name, context().signal);
-  return { nodeId, stack: stackOf({ labels }), what: `volume ${name}` };
+/** @throws SkeinError `volume-not-found` */
+export function volumeAt(nodeId: Id, name: string, { node, volumes }: ScopeBackend, signal: AbortSignal) {
+  return nodeId === node.status().nodeId ? volumes.inspect(name) : inspectVolumeAt(node.openChannel(nodeId), name, signal);
 }
 
 /** The shipped files of `?archive=` are in an image. */

@@ -4,6 +4,7 @@ import { Duplex, PassThrough } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { type LogRecord, linesOf } from '../../../shared/api/log_search.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { apiBed, SELF } from '../../../test/support/api/api_bed.ts';
@@ -32,7 +33,7 @@ function nodeOf(kind: Kind, base: Node = node({ id: kind })): Node {
 async function cluster(...kinds: readonly Kind[]) {
   const [here, there] = [new NodeBed(), new NodeBed()];
   const running = here.add('running');
-  const removed = there.add('removed');
+  const removed = there.add('removed', { labels: { [STACK_LABEL]: 'bank' } });
   await here.write(running, piece(0, 'a') + piece(2, 'c') + piece(3, 'unfin', 'P'));
   await there.write(removed, piece(1, 'b'));
   await there.remove(removed);
@@ -99,6 +100,16 @@ it.each<[string, Kind, number, string]>([
 ])('?%s with a node that is %s gets %d', async (query, kind, statusCode, text) => {
   const { ask } = await cluster(kind);
   expect(await ask(query)).toMatchObject({ statusCode, body: expect.stringContaining(text) });
+});
+
+it.each([
+  ['bank', 200],
+  ['shop*', 404],
+])('a grant for %s gets %d for a removed task of the stack bank', async (stack, status) => {
+  const { bed } = await cluster('sound');
+  await bed.addGrant({ name: 'ana', role: 'view', stacks: [stack] });
+  const answer = await bed.app.inject({ url: '/skein/logs?service=removed00000', headers: { 'skein-as': 'ana' } });
+  expect([answer.statusCode, answer.body.includes('"Text":"b"')]).toEqual([status, status === 200]);
 });
 
 it('follows on where the search has ended, with the pattern and an unfinished line', async () => {

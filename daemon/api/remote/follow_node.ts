@@ -2,6 +2,7 @@
 import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WorkLine } from '../../../shared/api/backups.ts';
+import { ERROR_CODE_HEADER } from '../../../shared/api/error_code.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { Fields } from '../../../shared/json_fields.ts';
 
@@ -31,7 +32,9 @@ export async function followNode(
         .on('error', reject)
         .end(JSON.stringify(body ?? {}));
     });
-    if (answer.statusCode === 403) {
+    // A node of 1.2.0 gives a code, and has refused the client's role.
+    const refusal = answer.statusCode === 403 ? answer.headers[ERROR_CODE_HEADER] : undefined;
+    if (answer.statusCode === 403 && refusal === undefined) {
       throw failed('backups need this release on the leader and on the nodes with data: upgrade them');
     }
     for await (const line of linesOf(answer)) {
@@ -39,7 +42,8 @@ export async function followNode(
         return line.anything('Result');
       }
       if (line.has('error') || line.has('message')) {
-        throw failed(line.string('error') || line.string('message'));
+        const message = line.string('error') || line.string('message');
+        throw refusal === undefined ? failed(message) : new SkeinError('denied', String(refusal), message);
       }
       if (line.has('Ready')) {
         await onReady?.();
