@@ -22,6 +22,7 @@ const LONGER = files([
   'encrypted',
   'network_chaos',
   'propagation',
+  'roles',
   'host_loss',
   'host_shapes',
   'upgrade',

@@ -60,15 +60,16 @@ afterAll(() => {
 describe('the roles', { timeout: 400_000 }, () => {
   test('view sees state and logs with both commands, and no secret', async () => {
     const docker = dockerAs('ana');
-    const ofSkein = ['service ls', 'ps --all-nodes --no-trunc', 'inspect bank_db', 'inspect bank_db.1', 'stack history bank'];
+    const ofSkein = ['service ls', 'ps --cluster --no-trunc', 'inspect bank_db', 'inspect bank_db.1', 'stack history bank'];
     const more = ['top', 'domain ls', 'stack ps bank', 'service inspect --pretty bank_db', 'service history bank_db', 'operation ls', 'info', 'volume ls --cluster', 'node ls', 'network ls', 'config ls', 'secret ls', 'backup status', 'alert ls', 'stack services', 'stack ls', 'image ls', 'stats --no-stream bank_db.1'];
     const ofDocker = ['info', 'service ls', 'stack ps bank', 'inspect bank_db', 'ps'];
     const said: string[] = [];
     for (const line of [...ofSkein, ...(isLong ? more : [])]) {
-      said.push(await ana(line).catch((error) => { expect.soft(String(error)).toBe(''); return ''; }));
+      said.push(await ana(line));
     }
     said.push(...(await Promise.all(ofDocker.map(docker))), (await shop.attempt('--as ana doctor')).stdout);
-    for (const path of ['/skein/history', '/skein/operations', '/skein/backups', '/skein/alerts']) {
+    // Every role gets these as root does.
+    for (const path of ['/skein/history', '/skein/operations', '/skein/domains', '/skein/volumes']) {
       said.push(JSON.stringify(await cluster.on('h1').call('GET', path)));
     }
     expect(said.join()).toContain('<hidden>');
@@ -79,11 +80,11 @@ describe('the roles', { timeout: 400_000 }, () => {
   });
 
   test('deploy enters its own containers on another node, and no others', async () => {
-    expect(await ci('stack exec db printenv KEY')).toBe('SECRET-shop\n');
+    expect(await ci('stack exec db sh -c', 'echo $KEY')).toBe('SECRET-shop\n');
     expect(await ci('stack run db cat /run/secrets/key')).toBe('SECRET-shop');
     await ci('cp shop_db.1:/site/index.html copy.html');
     expect(readFileSync(join(shop.path, 'copy.html'), 'utf8')).toBe('SECRET-shop 1');
-    expect(await dockerAs('ci')('exec shop_db.1 printenv VERSION')).toBe('1\n');
+    expect(await dockerAs('ci')('exec shop_db.1 cat /site/index.html')).toBe('SECRET-shop 1');
     for (const line of ['exec bank_db.1 env', 'stack logs bank', 'volume rm --node h2 bank_data']) {
       expect((await shop.attempt(`--as ci ${line}`)).stderr).toContain('belongs to stack bank, and ci has only shop*');
     }
@@ -95,9 +96,9 @@ describe('the roles', { timeout: 400_000 }, () => {
     await ci('stack deploy --service db');
     expect(await ci('stack exec db cat /site/index.html /run/secrets/key')).toBe('SECRET-shop 2new');
     for (const line of ['stack rollback', 'stack restart db', 'stack stop', 'stack start', 'stack logs', 'stack ps', 'stack services', 'service scale shop_db=1', 'top shop_db.1', 'diff shop_db.1', 'volume ls --cluster', 'volume inspect shop_data', 'service update --env-add A=b shop_db', 'service rollback shop_db']) {
-      await ci(line).catch((error) => expect.soft(String(error)).toBe(''));
+      await ci(line);
     }
-    expect(await ci('stack exec db printenv VERSION')).toBe('1\n');
+    expect(await ci('stack exec db sh -c', 'echo $VERSION')).toBe('1\n');
   });
 
   test('deploy uses docker stack deploy, and removes its stacks with their data', async () => {

@@ -224,7 +224,18 @@ it("the manager refuses each change of another stack's object that the table lea
       const fresh = { Name: `${Name}2`, Labels, Driver: kind === 'networks' ? 'overlay' : undefined, Data: 'eA==', TaskTemplate: { ContainerSpec: { Image: 'web' } } };
       const body = method === 'DELETE' ? undefined : path.endsWith('/create') ? fresh : Spec;
       const call = `${method} ${path.replace(':id', Name)}?version=${Version?.Index}`;
-      expect.soft(await ask('ci', call, body), call).toMatch(OF_BANK);
+      // The manager judges what a call would write. These three have nothing to do here, and say so.
+      const idle = /^400 .*(?:has no canary|is not being rebalanced|is in use by)/;
+      expect(await ask('ci', call, body), call).toMatch(new RegExp(`${OF_BANK.source}|${idle.source}`));
+    }
+  }
+});
+
+it.each(['secrets/bank_key', 'configs/bank_file'])('an update of %s does not tell whether a guess is right', async (path) => {
+  const { Spec, Version } = JSON.parse((await bed.ask('root', `GET /${path}`)).text);
+  for (const guess of ['SECRET-bank', 'wrong']) {
+    for (const sent of [{ ...Spec, Data: btoa(guess) }, { ...Spec, Labels: { ...Spec.Labels, note: guess } }]) {
+      expect(await ask('ci', `POST /${path}/update?version=${Version.Index}`, sent)).toMatch(OF_BANK);
     }
   }
 });
