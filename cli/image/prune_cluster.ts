@@ -71,7 +71,8 @@ async function pruneNode(api: Client, node: SwarmNode, filters: Filters): Promis
       SpaceReclaimed: Number(SpaceReclaimed) || 0,
     };
   } catch (error) {
-    const upgrade = error instanceof ApiError && error.code !== 'needs-role' ? UPGRADES[error.status] : undefined;
+    const upgrade =
+      error instanceof ApiError && error.code !== 'needs-role' ? UPGRADES[error.status] : undefined;
     const message = error instanceof Error ? error.message : String(error);
     return { Node: nameOf(node), Error: upgrade ?? message };
   }

@@ -14,7 +14,10 @@ const shop = new StackFolder();
 const bank = new StackFolder();
 const dockers: Docker[] = [];
 
-const as = (name: string) => (line: string, ...more: string[]) => shop.skein(`--as ${name} ${line}`, ...more);
+const as =
+  (name: string) =>
+  (line: string, ...more: string[]) =>
+    shop.skein(`--as ${name} ${line}`, ...more);
 const ci = as('ci');
 const ana = as('ana');
 
@@ -42,7 +45,9 @@ function project(name: string, version: string) {
 }
 
 beforeAll(async () => {
-  await cluster.on('h1').call('POST', '/skein/access/grants', { Name: 'ci', Role: 'deploy', Stacks: ['shop*'] });
+  await cluster
+    .on('h1')
+    .call('POST', '/skein/access/grants', { Name: 'ci', Role: 'deploy', Stacks: ['shop*'] });
   await cluster.on('h1').call('POST', '/skein/access/grants', { Name: 'ana', Role: 'view' });
   shop.write(project('shop', '1'));
   bank.write(project('bank', '1'));
@@ -60,8 +65,33 @@ afterAll(() => {
 describe('the roles', { timeout: 400_000 }, () => {
   test('view sees state and logs with both commands, and no secret', async () => {
     const docker = dockerAs('ana');
-    const ofSkein = ['service ls', 'ps --cluster --no-trunc', 'inspect bank_db', 'inspect bank_db.1', 'stack history bank'];
-    const more = ['top', 'domain ls', 'stack ps bank', 'service inspect --pretty bank_db', 'service history bank_db', 'operation ls', 'info', 'volume ls --cluster', 'node ls', 'network ls', 'config ls', 'secret ls', 'backup status', 'alert ls', 'stack services', 'stack ls', 'image ls', 'stats --no-stream bank_db.1'];
+    const ofSkein = [
+      'service ls',
+      'ps --cluster --no-trunc',
+      'inspect bank_db',
+      'inspect bank_db.1',
+      'stack history bank',
+    ];
+    const more = [
+      'top',
+      'domain ls',
+      'stack ps bank',
+      'service inspect --pretty bank_db',
+      'service history bank_db',
+      'operation ls',
+      'info',
+      'volume ls --cluster',
+      'node ls',
+      'network ls',
+      'config ls',
+      'secret ls',
+      'backup status',
+      'alert ls',
+      'stack services',
+      'stack ls',
+      'image ls',
+      'stats --no-stream bank_db.1',
+    ];
     const ofDocker = ['info', 'service ls', 'stack ps bank', 'inspect bank_db', 'ps'];
     const said: string[] = [];
     for (const line of [...ofSkein, ...(isLong ? more : [])]) {
@@ -86,7 +116,9 @@ describe('the roles', { timeout: 400_000 }, () => {
     expect(readFileSync(join(shop.path, 'copy.html'), 'utf8')).toBe('SECRET-shop 1');
     expect(await dockerAs('ci')('exec shop_db.1 cat /site/index.html')).toBe('SECRET-shop 1');
     for (const line of ['exec bank_db.1 env', 'stack logs bank', 'volume rm --node h2 bank_data']) {
-      expect((await shop.attempt(`--as ci ${line}`)).stderr).toContain('belongs to stack bank, and ci has only shop*');
+      expect((await shop.attempt(`--as ci ${line}`)).stderr).toContain(
+        'belongs to stack bank, and ci has only shop*',
+      );
     }
   });
 
@@ -95,7 +127,22 @@ describe('the roles', { timeout: 400_000 }, () => {
     await ci('stack deploy --dry-run');
     await ci('stack deploy --service db');
     expect(await ci('stack exec db cat /site/index.html /run/secrets/key')).toBe('SECRET-shop 2new');
-    for (const line of ['stack rollback', 'stack restart db', 'stack stop', 'stack start', 'stack logs', 'stack ps', 'stack services', 'service scale shop_db=1', 'top shop_db.1', 'diff shop_db.1', 'volume ls --cluster', 'volume inspect shop_data', 'service update --env-add A=b shop_db', 'service rollback shop_db']) {
+    for (const line of [
+      'stack rollback',
+      'stack restart db',
+      'stack stop',
+      'stack start',
+      'stack logs',
+      'stack ps',
+      'stack services',
+      'service scale shop_db=1',
+      'top shop_db.1',
+      'diff shop_db.1',
+      'volume ls --cluster',
+      'volume inspect shop_data',
+      'service update --env-add A=b shop_db',
+      'service rollback shop_db',
+    ]) {
       await ci(line);
     }
     expect(await ci('stack exec db sh -c', 'echo $VERSION')).toBe('1\n');

@@ -240,8 +240,12 @@ describe('a one-off command', () => {
   it("gets the registry login of its service, unless that is another stack's", async () => {
     await loops.create('db', running({ registryAuth: 'login' }));
     await run({});
-    await loops.create('spy', { mode: JOB, labels: { [ONE_OFF_LABEL]: 'db', 'com.docker.stack.namespace': 'shop' } });
-    const loginOf = (name: string) => loops.store.view.byName('service', name)[0]?.spec.task.container.registryAuth;
+    await loops.create('spy', {
+      mode: JOB,
+      labels: { [ONE_OFF_LABEL]: 'db', 'com.docker.stack.namespace': 'shop' },
+    });
+    const loginOf = (name: string) =>
+      loops.store.view.byName('service', name)[0]?.spec.task.container.registryAuth;
     expect([loginOf('db-run'), loginOf('spy')]).toEqual(['login', undefined]);
   });
 

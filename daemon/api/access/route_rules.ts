@@ -46,7 +46,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'GET /skein/figures': view('cluster'),
   'GET /skein/figures/history': view('cluster'),
   'GET /skein/history': view('cluster'),
-  'GET /skein/overview': view('cluster'),
+  'GET /skein/overview': view('cluster', 'route'),
   'POST /skein/doctor': view('cluster'),
   'POST /skein/doctor/facts': ADMIN,
 
@@ -113,7 +113,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'GET /skein/operations/:id': view('cluster'),
   'POST /skein/operations/:id/cancel': deploy('manager'),
 
-  'GET /skein/domains': view('cluster'),
+  'GET /skein/domains': view('cluster', inPart(cluster.DOMAINS)),
   'GET /skein/domains/ca': view('cluster'),
   'POST /skein/domains/renew': deploy('manager'),
 

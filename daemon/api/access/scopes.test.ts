@@ -187,7 +187,9 @@ describe('a volume', () => {
         DriverOpts,
         Labels: { 'com.docker.stack.namespace': 'shop' },
       });
-    expect(await create('shop_root', { type: 'none', o: 'bind', device: '/etc' })).toMatch(/^403 .*binds \/etc/);
+    expect(await create('shop_root', { type: 'none', o: 'bind', device: '/etc' })).toMatch(
+      /^403 .*binds \/etc/,
+    );
     expect(await create('bank_data')).toMatch(/^403 /);
     expect(await create('shop_x_data')).toMatch(/^403 .*belongs to stack shop_x/);
     expect(bed.forwarded.filter((call) => call.startsWith('POST'))).toEqual([]);
@@ -217,11 +219,19 @@ it("a network of one node is an admin's", async () => {
 it("the manager refuses each change of another stack's object that the table leaves to it", async () => {
   const Labels = { 'com.docker.stack.namespace': 'bank' };
   const names = { services: 'bank_web', secrets: 'bank_key', configs: 'bank_file', networks: 'bank_net' };
-  const routes = (await allRoutes(bed.here.backend)).filter(({ method, path }) => ruleOf(method, path).role === 'deploy');
+  const routes = (await allRoutes(bed.here.backend)).filter(
+    ({ method, path }) => ruleOf(method, path).role === 'deploy',
+  );
   for (const [kind, Name] of Object.entries(names)) {
     const { Version, Spec } = JSON.parse((await bed.ask('root', `GET /${kind}/${Name}`)).text);
     for (const { method, path } of routes.filter((route) => route.path.includes(`/${kind}/`))) {
-      const fresh = { Name: `${Name}2`, Labels, Driver: kind === 'networks' ? 'overlay' : undefined, Data: 'eA==', TaskTemplate: { ContainerSpec: { Image: 'web' } } };
+      const fresh = {
+        Name: `${Name}2`,
+        Labels,
+        Driver: kind === 'networks' ? 'overlay' : undefined,
+        Data: 'eA==',
+        TaskTemplate: { ContainerSpec: { Image: 'web' } },
+      };
       const body = method === 'DELETE' ? undefined : path.endsWith('/create') ? fresh : Spec;
       const call = `${method} ${path.replace(':id', Name)}?version=${Version?.Index}`;
       // The manager judges what a call would write. These three have nothing to do here, and say so.
@@ -231,11 +241,17 @@ it("the manager refuses each change of another stack's object that the table lea
   }
 });
 
-it.each(['secrets/bank_key', 'configs/bank_file'])('an update of %s does not tell whether a guess is right', async (path) => {
-  const { Spec, Version } = JSON.parse((await bed.ask('root', `GET /${path}`)).text);
-  for (const guess of ['SECRET-bank', 'wrong']) {
-    for (const sent of [{ ...Spec, Data: btoa(guess) }, { ...Spec, Labels: { ...Spec.Labels, note: guess } }]) {
-      expect(await ask('ci', `POST /${path}/update?version=${Version.Index}`, sent)).toMatch(OF_BANK);
+it.each(['secrets/bank_key', 'configs/bank_file'])(
+  'an update of %s does not tell whether a guess is right',
+  async (path) => {
+    const { Spec, Version } = JSON.parse((await bed.ask('root', `GET /${path}`)).text);
+    for (const guess of ['SECRET-bank', 'wrong']) {
+      for (const sent of [
+        { ...Spec, Data: btoa(guess) },
+        { ...Spec, Labels: { ...Spec.Labels, note: guess } },
+      ]) {
+        expect(await ask('ci', `POST /${path}/update?version=${Version.Index}`, sent)).toMatch(OF_BANK);
+      }
     }
-  }
-});
+  },
+);

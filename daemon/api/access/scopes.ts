@@ -136,7 +136,12 @@ export function ownCommand({ ref, caller, commands }: Asked): Found {
 }
 
 /** The node of `?node=`, or this one. */
-export async function nodeInQuery({ query, remote, backend, context }: Asked): Promise<{ readonly nodeId: Id }> {
+export async function nodeInQuery({
+  query,
+  remote,
+  backend,
+  context,
+}: Asked): Promise<{ readonly nodeId: Id }> {
   const ref = query.string('node');
   const other = ref === '' ? undefined : await remote.listedNode(ref, context());
   return { nodeId: other ?? backend.node.status().nodeId };
@@ -163,13 +168,9 @@ async function locateVolume(nodeId: Id, name: string, { backend, context }: Aske
 
 /** @throws SkeinError `volume-not-found` */
 export function volumeAt(nodeId: Id, name: string, { node, volumes }: ScopeBackend, signal: AbortSignal) {
-  return nodeId === node.status().nodeId ? volumes.inspect(name) : inspectVolumeAt(node.openChannel(nodeId), name, signal);
-}
-
-/** The shipped files of `?archive=` are in an image. */
-export async function ownArchive({ query, backend, context }: Asked): Promise<Found> {
-  await imageRights(backend, context())?.checkUse(carrierName(query.string('archive')));
-  return {};
+  return nodeId === node.status().nodeId
+    ? volumes.inspect(name)
+    : inspectVolumeAt(node.openChannel(nodeId), name, signal);
 }
 
 /** A filter must not tell what the answer hides. */

@@ -108,7 +108,10 @@ it.each([
 ])('a grant for %s gets %d for a removed task of the stack bank', async (stack, status) => {
   const { bed } = await cluster('sound');
   await bed.addGrant({ name: 'ana', role: 'view', stacks: [stack] });
-  const answer = await bed.app.inject({ url: '/skein/logs?service=removed00000', headers: { 'skein-as': 'ana' } });
+  const answer = await bed.app.inject({
+    url: '/skein/logs?service=removed00000',
+    headers: { 'skein-as': 'ana' },
+  });
   expect([answer.statusCode, answer.body.includes('"Text":"b"')]).toEqual([status, status === 200]);
 });
 

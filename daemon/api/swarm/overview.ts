@@ -3,8 +3,9 @@
 // GET /skein/history: the figures and the timeline of up to 14 days (`shared/api/history.ts`).
 import type { FastifyInstance } from 'fastify';
 import type { OverviewPart } from '../../../shared/protocol/overview.ts';
+import { OVERVIEW_LINE } from '../access/shown/cluster.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { callContext, Query } from '../request.ts';
+import { callContext, Query, type RequestContext } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
 
@@ -22,14 +23,17 @@ export function overviewRoutes(app: FastifyInstance, { node }: ClusterBackend, {
   });
   app.get('/skein/overview', (_request, reply) => {
     const context = callContext(reply);
-    return sendStream(reply, 'application/json', lines(node.overview().watch(context), context.signal), log);
+    return sendStream(reply, 'application/json', lines(node.overview().watch(context), context), log);
   });
 }
 
-async function* lines(parts: AsyncIterable<OverviewPart>, signal: AbortSignal): AsyncGenerator<string> {
+async function* lines(
+  parts: AsyncIterable<OverviewPart>,
+  { signal, caller }: RequestContext,
+): AsyncGenerator<string> {
   try {
     for await (const { json } of parts) {
-      yield `${json}\n`;
+      yield `${caller === undefined ? json : JSON.stringify(OVERVIEW_LINE(JSON.parse(json)))}\n`;
     }
   } catch (error) {
     if (!signal.aborted) {

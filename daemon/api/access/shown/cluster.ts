@@ -1,6 +1,6 @@
 // What every role sees of the objects that the managers store. Pure.
 import { LABELS } from './labels.ts';
-import { entries, fields, marked, masked, maskedBytes } from './shape.ts';
+import { entries, fields, marked, masked, maskedBytes, type Shape } from './shape.ts';
 
 const STAMPS = 'ID Version CreatedAt UpdatedAt';
 const PUBLIC_NETWORK_OPTIONS = [
@@ -91,6 +91,37 @@ export const SWARM = fields(
     JoinTokens: fields('', { Worker: masked, Manager: masked }),
   },
 );
+
+const PUBLIC_DOMAIN_RULES = [
+  'login',
+  'allow',
+  'strip-prefix',
+  'sticky',
+  'plain-http',
+  'protocol',
+  'page',
+  'log',
+];
+
+/** The value of a header may be a password. */
+const DOMAIN_RULES: Shape = (rules) =>
+  Object.fromEntries(
+    Object.entries(Object(rules)).map(([name, value]) => [
+      name,
+      PUBLIC_DOMAIN_RULES.includes(name) ? value : masked(value),
+    ]),
+  );
+
+export const DOMAINS = fields('Nodes Faults', {
+  Domains: fields('Name URL ServiceID Service Port Replicas WantedReplicas Certificate Order RedirectTo', {
+    Rules: DOMAIN_RULES,
+  }),
+});
+
+/** The manager writes the summaries without secrets. */
+export const OVERVIEW_LINE = fields('Time HasLeader More Nodes Services Tasks Networks Removed Moments', {
+  Domains: DOMAINS,
+});
 
 export const ALERTS = fields('Alerts Mutes', { Channels: fields('Name Type Waiting Failure') });
 

@@ -86,7 +86,7 @@ function specOf(stack: string): ServiceSpec {
   });
   return make.serviceSpec({
     name: `${stack}_web`,
-    labels,
+    labels: { ...labels, 'skein.domain': `${stack}.test:80`, 'skein.domain.header.X-Key': secret },
     task: make.taskSpec({
       container,
       networks: [{ target: idOf(`${stack}net`), aliases: [], driverOptions: { key: secret } }],
@@ -262,13 +262,13 @@ async function listen(app: FastifyInstance): Promise<number> {
   return (app.server.address() as AddressInfo).port;
 }
 
-/** An endless answer has no length. */
+/** @param isEndless the overview, which is read up to its domains */
 async function read(answer: IncomingMessage, isEndless: boolean): Promise<Answer> {
   let text = '';
   try {
     for await (const chunk of answer) {
       text += chunk;
-      if (isEndless) {
+      if (isEndless && text.includes('"Domains":{')) {
         break;
       }
     }
