@@ -30,3 +30,28 @@ export function patternSearch(pattern: string): (text: string) => boolean {
   const compiled = RE2JS.compile(pattern);
   return (text) => compiled.test(text);
 }
+
+/**
+ * Replaces the first match. The replacement names groups as Go does, by `$1` or `${1}`.
+ * @returns undefined for a bad pattern. The function gives undefined for a text without a match.
+ */
+export function patternReplace(
+  pattern: string,
+  replacement: string,
+): ((text: string) => string | undefined) | undefined {
+  const compiled = compile(pattern);
+  if (!(compiled instanceof RE2JS)) {
+    return undefined;
+  }
+  return (text) => {
+    const match = compiled.matcher(text);
+    if (!match.find()) {
+      return undefined;
+    }
+    const groupOf = (at: number) => (at <= match.groupCount() ? (match.group(at) ?? '') : '');
+    const middle = replacement.replace(/\$\{(\d+)\}|\$(\d+)/g, (_, braced, bare) =>
+      groupOf(Number(braced ?? bare)),
+    );
+    return text.slice(0, match.start()) + middle + text.slice(match.end());
+  };
+}

@@ -20,6 +20,7 @@ import { dataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
 import { tryPlan } from '../plan/trial.ts';
 import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
 import { type Release, releasesAmong, specsOf } from '../releases.ts';
+import { traefikAdvice, traefikLines } from '../traefik/advice.ts';
 import { awaitTurn, checkInterrupt } from '../waits.ts';
 import { adviceAfter, adviceAfterCancel, type Setback } from './advice.ts';
 import { followRollout, judgeServices, type Outcome } from './follow.ts';
@@ -163,10 +164,13 @@ async function present(context: Context, plan: Plan, flags: RolloutFlags): Promi
   const { stdin, stdout, stderr } = context;
   const asks = stdin.isTTY && stderr.isTTY && !flags.yes && !flags['dry-run'] && !changesNothing(plan);
   const cluster = await clusterName(context.api);
+  const advice = traefikAdvice(plan, flags['dry-run']);
   if (flags.format === 'json') {
-    print(stdout, [JSON.stringify({ ...planJson(plan), Cluster: cluster })]);
+    const json = { ...planJson(plan), Cluster: cluster, ...(advice.length > 0 && { Traefik: advice }) };
+    print(stdout, [JSON.stringify(json)]);
   } else if (!flags.quiet || asks || flags['dry-run']) {
     print(stdout, [...clusterLines(cluster), ...planLines(plan, widthOf(stdout))]);
+    print(stdout, traefikLines(plan.stack, advice, widthOf(stdout)));
   }
   print(stderr, remarkLines(plan, widthOf(stderr)));
   if (plan.problems.length > 0) {
