@@ -15,6 +15,7 @@ import { readHostSummary } from './host/summary.ts';
 import type { DaemonParts } from './parts.ts';
 import { daemonId } from './root/daemon_id.ts';
 import { searchNode } from '../worker/kept_logs/node_search.ts';
+import { searchRequests } from '../worker/kept_logs/request_search.ts';
 
 export interface ApiBackendDependencies {
   readonly clock: Clock;
@@ -53,8 +54,14 @@ export async function createApiBackend(
     logSearch: {
       clock,
       searchNode: (query, signal) =>
-        searchNode(
-          { clock, kept: parts.keptLogs, runtime: parts.runtime, tasks: parts.tasks },
+        (query.requests ? searchRequests : searchNode)(
+          {
+            clock,
+            kept: parts.keptLogs,
+            requests: parts.requests,
+            runtime: parts.runtime,
+            tasks: parts.tasks,
+          },
           query,
           signal,
         ),

@@ -31,6 +31,7 @@ import { readHostNetworks } from '../worker/network/host/host_networks.ts';
 import { EventBus } from '../worker/events/event_bus.ts';
 import { Containers } from '../worker/plain_container/containers.ts';
 import { makeFirstFiles } from '../worker/plain_container/files/first_files.ts';
+import { AccessLog } from '../worker/proxy/access_log/access_log.ts';
 import type { DomainProxy } from '../worker/proxy/api.ts';
 import { HaproxyDriver } from '../worker/proxy/driver.ts';
 import { checkContainer } from '../worker/runtime/container_check.ts';
@@ -66,6 +67,7 @@ import { NodeNetwork } from './workload/node_network.ts';
 import { guardServers } from './workload/server_guard.ts';
 import { TaskContainers } from './workload/task_containers.ts';
 import { KeptLogs } from '../worker/kept_logs/kept_logs.ts';
+import { RequestFiles } from '../worker/kept_logs/request_files.ts';
 import { labelOf } from '../worker/kept_logs/task_label.ts';
 
 /** Docker Hub's API and search. Only these lines name them. Everything else, tests too, is told where Docker Hub is. */
@@ -98,6 +100,8 @@ export interface DaemonParts {
   readonly volumeMoves: VolumeMoves;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
+  readonly requests: RequestFiles;
+  readonly accessLog: AccessLog;
   readonly tasks: AgentView['tasks'];
   readonly measures: ContainerMeasures;
   readonly sampler: Sampler;
@@ -141,11 +145,14 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       log: log.child({ part: 'kept logs' }),
       labelOf: (id) => {
         const found = task(id);
-        return found && labelOf(found, runtime.get(id)?.logDetails);
+        return found ? labelOf(found, runtime.get(id)?.logDetails) : requests.labelOf(id);
       },
     },
     { root },
   );
+  const proxyLog = log.child({ part: 'proxy' });
+  const requests: RequestFiles = new RequestFiles({ clock, log: proxyLog, kept: keptLogs }, { root });
+  const accessLog = new AccessLog({ clock, log: proxyLog, keeper: requests });
   const runtime: ContainerRuntime = new ContainerRuntime(
     {
       clock,
@@ -234,7 +241,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       networks: readHostNetworks(homeNamespace()),
     });
   const proxy = new HaproxyDriver(
-    { clock, log: log.child({ part: 'proxy' }) },
+    { clock, log: proxyLog, accessLog },
     { directory: join(execRoot, 'proxy') },
   );
   const agentParts: AgentParts = {
@@ -247,6 +254,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     guardMounts,
     runtime,
     keptLogs,
+    requests,
     sampler,
     claims,
     network,
@@ -297,6 +305,8 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     volumeMoves: new VolumeMoves({ clock, volumes }),
     runtime,
     keptLogs,
+    requests,
+    accessLog,
     tasks,
     measures,
     network,
@@ -321,6 +331,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       sampler,
       startOnly(() => images.start()),
       keptLogs,
+      requests,
       runtime,
       files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),

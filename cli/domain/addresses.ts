@@ -10,8 +10,8 @@ import { faultLines } from './text.ts';
 /** A CA usually needs a few seconds. */
 const WAIT_MS = 60_000;
 const POLL_MS = 250;
-/** A proxy that runs does not report that it has loaded one more route or certificate, so it gets this time. */
-const LOAD_MS = 1_000;
+/** A proxy that runs does not report that it has loaded one more route or certificate, so it gets this time. It also finds closed ports in it. */
+const LOAD_MS = 1_500;
 /** A shorter wait needs no word. */
 const SILENT_MS = 2_000;
 
@@ -19,6 +19,8 @@ export interface AddressOptions {
   /** Names or ids. */
   readonly services: ReadonlySet<string>;
   readonly waits: boolean;
+  /** Waits for replicas that do not listen yet, also if it waits for nothing else. */
+  readonly awaitsReplicas?: boolean;
   /** For the addresses. Faults go to standard error. */
   readonly out: Output | undefined;
 }
@@ -27,8 +29,12 @@ export async function tellAddresses(context: Context, options: AddressOptions): 
   const { stderr } = context;
   const { out, waits } = options;
   try {
-    const list = await awaitDomains(context, options);
-    await context.sleep(waits ? LOAD_MS : 0, context.interrupt.signal());
+    const wait = { begunAt: context.now(), said: new Set<string>() };
+    let list = await awaitDomains(context, options, wait);
+    if (waits) {
+      await context.sleep(LOAD_MS, context.interrupt.signal());
+      list = await awaitDomains(context, options, wait);
+    }
     for (const domain of list.Domains) {
       const note = waits ? ` (certificate: ${certificateText(domain)})` : '';
       out?.write(`${wrapped(domain.URL + note, widthOf(out)).join('\n')}\n`);
@@ -36,7 +42,8 @@ export async function tellAddresses(context: Context, options: AddressOptions): 
     if (list.Domains.length === 0) {
       stderr.write('No domain is served. Domains need skein 1.1.0 on every manager.\n');
     }
-    const late = waits && isComing(list) ? ['Not all of it serves yet: see `skein domain ls`.'] : [];
+    const late =
+      awaited(list, options) !== undefined ? ['Not all of it serves yet: see `skein domain ls`.'] : [];
     stderr.write([...faultLines(list, widthOf(stderr)), ...late].map((line) => `${line}\n`).join(''));
   } catch (error) {
     if (!(error instanceof CliError)) {
@@ -46,10 +53,13 @@ export async function tellAddresses(context: Context, options: AddressOptions): 
   }
 }
 
-async function awaitDomains(context: Context, { services, waits, out }: AddressOptions): Promise<DomainList> {
+async function awaitDomains(
+  context: Context,
+  options: AddressOptions,
+  { begunAt, said }: { readonly begunAt: number; readonly said: Set<string> },
+): Promise<DomainList> {
+  const { services, out } = options;
   const signal = context.interrupt.signal();
-  const begunAt = context.now();
-  let hasSpoken = false;
   for (;;) {
     const all = await fetchDomains(context.api);
     const list = partOf(
@@ -57,15 +67,25 @@ async function awaitDomains(context: Context, { services, waits, out }: AddressO
       all.Domains.filter(({ Service, ServiceID }) => services.has(Service) || services.has(ServiceID)),
     );
     const waitedMs = context.now() - begunAt;
-    if (!waits || !isComing(list) || signal.aborted || waitedMs >= WAIT_MS) {
+    const what = awaited(list, options);
+    if (what === undefined || signal.aborted || waitedMs >= WAIT_MS) {
       return list;
     }
-    if (!hasSpoken && waitedMs >= SILENT_MS) {
-      hasSpoken = true;
-      out?.write('Waiting for the entry nodes and the certificates\n');
+    if (!said.has(what) && waitedMs >= SILENT_MS) {
+      said.add(what);
+      out?.write(`Waiting for ${what}\n`);
     }
     await context.sleep(POLL_MS + all.Domains.length, signal);
   }
+}
+
+/** Undefined if nothing is. */
+function awaited(list: DomainList, { waits, awaitsReplicas = waits }: AddressOptions): string | undefined {
+  if (waits && isComing(list)) {
+    return 'the entry nodes and the certificates';
+  }
+  const starting = list.Domains.find(({ StartingReplicas }) => awaitsReplicas && StartingReplicas);
+  return starting && `${starting.Service} to listen on port ${starting.Port}`;
 }
 
 /** What has failed needs a person, so it is not waited for. */

@@ -79,6 +79,19 @@ it.each([
   });
 });
 
+it('waits for a replica that does not listen yet, and tells the fault that follows', async () => {
+  const starting = { ...GOOD, Domains: [{ ...domain, Replicas: 0, StartingReplicas: 1 }] };
+  const fault = {
+    Severity: 'critical',
+    Domains: ['a.test'],
+    Nodes: [],
+    Problem: 'Closed.',
+    Command: 'logs',
+  } as const;
+  const { stderr } = await run(CREATE, [GOOD, ...Array(8).fill(starting), { ...GOOD, Faults: [fault] }]);
+  expect(stderr).toMatch(/^Waiting for web to listen on port 80\nhttps:.*\n! a\.test: Closed\.\n/);
+});
+
 it.each([
   ['--domain-add a.test:81', { 'skein.domain': 'a.test:81,b.test/api' }],
   ['--domain-rm A.TEST --domain-add c.test', { 'skein.domain': 'b.test/api,c.test' }],

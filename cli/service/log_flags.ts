@@ -6,6 +6,7 @@ import { parseTime } from '../opts/time.ts';
 export const LOG_FLAGS = {
   details: toggle('Show extra details provided to logs'),
   follow: toggle('Follow log output', 'f'),
+  format: text('Print each request of --requests as "json"'),
   grep: text(
     'Show only lines that match this regular expression ("(?i)" first ignores case)',
     undefined,
@@ -15,7 +16,9 @@ export const LOG_FLAGS = {
   'no-task-ids': toggle('Do not include task IDs in output'),
   'no-trunc': toggle('Do not truncate output'),
   raw: toggle('Do not neatly format logs'),
+  requests: toggle('Show the access log of the domains, from all entry nodes'),
   since: text('Show logs since a time (e.g. "2013-01-02T13:23:37Z"), or of the last "42m" or "3d"'),
+  summary: toggle('With --requests: only count them, and show percentiles of their durations'),
   tail: text('Number of lines to show from the end of the logs (default "all")', 'n'),
   timestamps: toggle('Show timestamps', 't'),
   until: text('Show logs up to a time, written as for --since'),

@@ -9,6 +9,7 @@ import { oneLine } from '../format/controls.ts';
 import { writePaced } from '../paced_write.ts';
 import { type LogFlags, rangeQuery } from './log_flags.ts';
 import { prefixText } from './log_prefix.ts';
+import { checkRequestFlags, RequestPrinter } from './request_log.ts';
 
 const NOT_FOUND = 404;
 const NOT_IMPLEMENTED = 501;
@@ -35,7 +36,14 @@ export async function printSearch(
   services: readonly Service[],
 ): Promise<number | undefined> {
   const { api, stderr, now, interrupt } = context;
-  const query = { ...subject, ...rangeQuery(flags, now()), grep: flags.grep };
+  checkRequestFlags(flags);
+  const query = {
+    ...subject,
+    ...rangeQuery(flags, now()),
+    grep: flags.grep,
+    requests: flags.requests || undefined,
+  };
+  const printer = flags.requests ? new RequestPrinter(flags) : undefined;
   const signal = interrupt.signal();
   try {
     const body = await api.stream('GET', '/skein/logs', { query, signal, endless: true });
@@ -46,16 +54,26 @@ export async function printSearch(
       if (record.Warning !== undefined) {
         stderr.write(`${oneLine(record.Warning)}\n`);
       }
+      if (printer !== undefined) {
+        await writePaced(context.stdout, Buffer.from(printer.take(linesOf(record))), signal);
+        continue;
+      }
       const heads = new Map(record.Tasks?.map((task) => [task, headOf(task, flags, services)]));
       for (const run of runsOf(linesOf(record))) {
         const parts = run.flatMap((line) => bytesOf(line, heads.get(line.Task) ?? '', flags));
         await writePaced(context[run[0]?.Stream ?? 'stdout'], Buffer.concat(parts), signal);
       }
     }
+    context.stdout.write(printer?.end() ?? '');
     return 0;
   } catch (error) {
     if (signal.aborted) {
       return EXIT_INTERRUPTED;
+    }
+    if (cannotSearch(error) && flags.requests) {
+      // Docker's calls have no access log. A daemon of an earlier release does not know the path.
+      const isUnknownCall = error.message.includes('page not found');
+      throw isUnknownCall ? new CliError('the access log needs skein 1.2.0: upgrade this manager') : error;
     }
     if (cannotSearch(error) && error.status === NOT_FOUND) {
       return undefined;

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { LOG_FLAGS } from './log_flags.ts';
 import { printSearch } from './log_search.ts';
+import { whyNoRequests } from './request_log.ts';
 import { printLogs, serviceTarget, type Target } from './task_logs.ts';
 
 export const command = defineCommand({
@@ -14,12 +15,22 @@ export const command = defineCommand({
     ['service logs --tail 20 -f web', 'follow, beginning with the last twenty lines of each task'],
     ['service logs --since 10m --raw web', 'the lines alone, of the last ten minutes'],
     ['service logs --since 3d --grep timeout web', 'search three days, also the tasks that are gone'],
+    ['service logs --requests -f web', 'follow the requests to its domains'],
+    ['service logs --requests --summary --since 1h web', 'count them, with percentiles of their durations'],
   ],
   flags: LOG_FLAGS,
   args: { min: 1, max: 1 },
   async run(context, { flags, args: [ref = ''] }) {
     const target = await findTarget(context.api, ref);
-    if (target?.tty === true && !flags.raw) {
+    if (flags.requests && target !== undefined && target.service === undefined) {
+      throw new UsageError(
+        '--requests takes a service. To see one replica, add --grep with the id of its task',
+      );
+    }
+    if (flags.requests && target?.service !== undefined) {
+      context.stderr.write(whyNoRequests(target.service));
+    }
+    if (target?.tty === true && !flags.raw && !flags.requests) {
       throw new UsageError('tty service logs only supported with --raw');
     }
     const services = target?.service === undefined ? [] : [target.service];

@@ -82,6 +82,7 @@ export const command = defineCommand({
     if (!flags.rollback && domainsOf(body).length > 0) {
       await tellAddresses(context, {
         services: new Set([service.ID]),
+        awaitsReplicas: !flags.detach,
         waits: !flags.detach && !isDeepStrictEqual(domainsOf(body), domainsOf(service.Spec)),
         out: flags.quiet ? undefined : stderr,
       });

@@ -26,6 +26,7 @@ export const command = defineCommand({
     ['stack logs --tail 20 -f', "follow all services of this folder's project"],
     ['stack logs shop web migrate', 'print the logs of two services of the stack shop'],
     ['stack logs shop --since 3d --grep timeout', 'search three days, also the tasks that are gone'],
+    ['stack logs shop --requests --grep " 50[23] "', 'the requests that failed, each with its reason'],
   ],
   flags: { ...LOG_FLAGS, ...TARGET_FLAGS },
   args: { min: 0 },

@@ -52,7 +52,7 @@ export class NodeMetrics implements Startable {
     const [containers, machine, proxy, manager] = await Promise.all([
       measureContainers(parts),
       readMachine(this.root),
-      proxyMetrics(parts.proxy),
+      proxyMetrics(parts),
       // A worker has no manager. A manager that is stuck must not hide the node's other metrics.
       parts.node.managerMetrics().catch(() => ''),
     ]);

@@ -1,8 +1,16 @@
 // The metrics of the proxy that serves domains. A node that runs none has none.
 import { labelText, metric, type Series } from '../../shared/metrics/exposition.ts';
+import { histogramMetric } from '../../shared/metrics/histogram.ts';
+import type { AccessLog } from '../../worker/proxy/access_log/access_log.ts';
 import type { DomainProxy, ServiceCounters } from '../../worker/proxy/api.ts';
 
-export async function proxyMetrics(proxy: Pick<DomainProxy, 'status' | 'counters'>): Promise<string> {
+export interface ProxyParts {
+  readonly proxy: Pick<DomainProxy, 'status' | 'counters'>;
+  readonly accessLog: Pick<AccessLog, 'latencies'>;
+  readonly requests: { readonly lost: { readonly total: number } };
+}
+
+export async function proxyMetrics({ proxy, accessLog, requests: { lost } }: ProxyParts): Promise<string> {
   const { state } = proxy.status();
   if (state === 'off') {
     return '';
@@ -39,5 +47,12 @@ export async function proxyMetrics(proxy: Pick<DomainProxy, 'status' | 'counters
       'Mean wait for the headers of a response, over about 1,000 requests.',
       each((one) => one.responseMs / 1000),
     ),
+    histogramMetric(
+      'skein_proxy_request_duration_seconds',
+      'From the first byte of a request to the last byte of its answer, without websockets.',
+      'service',
+      accessLog.latencies(),
+    ),
+    metric('skein_proxy_log_lost_lines_total', 'Requests that the access log lacks.', lost.total),
   ].join('');
 }

@@ -23,6 +23,7 @@ import { TaskManager } from '../../worker/agent/task_manager.ts';
 import type { AddressClaims } from '../../worker/address_claim/api.ts';
 import { EntryNode } from '../../worker/entry/entry_node.ts';
 import type { ClusterImages } from '../../worker/image/cluster/cluster_images.ts';
+import type { RequestFiles } from '../../worker/kept_logs/request_files.ts';
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { DomainProxy } from '../../worker/proxy/api.ts';
@@ -52,6 +53,7 @@ export interface AgentParts {
   readonly guardMounts: MountGuard;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
+  readonly requests: RequestFiles;
   readonly sampler: Sampler;
   readonly claims: AddressClaims;
   readonly network: NodeNetwork;
@@ -190,6 +192,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await entry.end();
       await tasks.endAll();
       await tasks.stop();
+      await parts.requests.eraseAll();
       await parts.keptLogs.eraseAll();
       await stopSharing();
       await parts.network.leave();
@@ -265,6 +268,7 @@ export async function endRemains(parts: AgentParts, place: NodePlace): Promise<v
   await tasks.start();
   await tasks.endAll();
   await tasks.stop();
+  await parts.requests.eraseAll();
   await parts.keptLogs.eraseAll();
   parts.claims.leave();
   await parts.network.leave();

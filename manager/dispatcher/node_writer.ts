@@ -1,7 +1,13 @@
 // The dispatcher's writes about nodes: ready, down, unknown to a new leader, leaving. It also orphans the tasks of nodes
 // that were down for a day.
 import type { Id } from '../../shared/model/meta.ts';
-import type { Node, NodeDescription, NodeProxy } from '../../shared/model/node.ts';
+import { managerUpgradeProblem } from '../../shared/model/features.ts';
+import {
+  MAX_CLOSED_PORTS,
+  type Node,
+  type NodeDescription,
+  type NodeProxy,
+} from '../../shared/model/node.ts';
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { beginningOf } from '../../shared/text.ts';
@@ -64,7 +70,13 @@ function withProxy(view: ReadView, { proxy: _, ...node }: Node, proxy: NodeProxy
     return node;
   }
   const problem = beginningOf(proxy.problem, MAX_PROXY_TEXT);
-  return { ...node, proxy: { problem, thumbprint: beginningOf(proxy.thumbprint, MAX_PROXY_TEXT) } };
+  const thumbprint = beginningOf(proxy.thumbprint, MAX_PROXY_TEXT);
+  const closedPorts = (proxy.closedPorts ?? [])
+    .slice(0, MAX_CLOSED_PORTS)
+    .filter(({ taskId }) => view.get('task', taskId));
+  const keepsPorts =
+    closedPorts.length > 0 && managerUpgradeProblem(view.managers(), 'domain-rules', '') === undefined;
+  return { ...node, proxy: { problem, thumbprint, ...(keepsPorts && { closedPorts }) } };
 }
 
 /** Drains a node that will leave, so that its connections end in order. */

@@ -1,6 +1,8 @@
 // The one rule for what is wrong with a domain, and what to type. Replicas that fail are a fault of their service. Pure.
 import { type Domain, domainName } from '../../shared/api/domain_label.ts';
 import type { DomainFault, EntryNode } from '../../shared/api/domain_list.ts';
+import { counted } from '../../shared/formats/amount_text.ts';
+import { type ClosedPort, isUp, type Node } from '../../shared/model/node.ts';
 import { beginningOf, shellWord } from '../../shared/text.ts';
 import type { CertificateStatus } from '../certificates/status.ts';
 import type { ReadView } from '../store/api.ts';
@@ -32,6 +34,36 @@ export function* routeFaults(view: ReadView, route: Route): Generator<DomainFaul
       Nodes: [],
       Problem: `${rival.spec.name} names it too, but only ${spec.name} gets its requests.`,
       Command: `skein service update --domain-rm ${shellWord(name)} ${rival.spec.name}`,
+    };
+  }
+}
+
+/** @returns what finds the replicas of a route that refuse some entry node */
+export function closedPortsAt(nodes: readonly Node[]): (route: Route) => readonly ClosedPort[] {
+  const keyOf = ({ taskId, port }: Pick<ClosedPort, 'taskId' | 'port'>) => `${taskId}:${port}`;
+  const reports = nodes.filter(isUp).flatMap(({ proxy }) => proxy?.closedPorts ?? []);
+  const lastingLast = reports.sort((a, b) => Number(a.isLasting) - Number(b.isLasting));
+  const closed = new Map(lastingLast.map((one) => [keyOf(one), one]));
+  return ({ replicas }) => replicas.map((one) => closed.get(keyOf(one))).filter((one) => one !== undefined);
+}
+
+export function* closedPortFaults(route: Route, closed: readonly ClosedPort[]): Generator<DomainFault> {
+  const lasting = closed.filter(({ isLasting }) => isLasting);
+  const { name } = route.service.spec;
+  if (lasting[0] !== undefined) {
+    const isAll = closed.length === route.replicas.length;
+    const where = isAll
+      ? name
+      : `${lasting.length} of ${counted(route.replicas.length, 'replica')} of ${name}`;
+    yield {
+      Severity: isAll ? 'critical' : 'warning',
+      Kind: 'closed',
+      Domains: [domainName(route)],
+      Nodes: [],
+      Problem:
+        `Port ${lasting[0].port} is closed in ${where}${isAll ? ', so requests get 503' : ''}. ` +
+        'The program must listen there on 0.0.0.0: a listener on 127.0.0.1 is not enough. If it has another port, put that into the domain.',
+      Command: `skein service logs --tail 20 ${name}`,
     };
   }
 }

@@ -12,13 +12,20 @@ import { readFront } from '../../shared/api/front_labels.ts';
 import type { Sliced } from '../../shared/async/slices.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import { rulesOf } from '../../shared/model/networks/domains.ts';
-import { isUp, type Node } from '../../shared/model/node.ts';
+import { type ClosedPort, isUp, type Node } from '../../shared/model/node.ts';
 import { type CertificateStatus, certificateStatus } from '../certificates/status.ts';
 import { countTasks } from '../control/calls/services.ts';
 import type { ReadView } from '../store/api.ts';
 import { entryNodes, type Route, redirectsOf, routesOf } from '../store/routes.ts';
 import { clusterOf } from '../store/the_cluster.ts';
-import { certificateFaults, entryFaults, merged, routeFaults } from './domain_faults.ts';
+import {
+  certificateFaults,
+  closedPortFaults,
+  closedPortsAt,
+  entryFaults,
+  merged,
+  routeFaults,
+} from './domain_faults.ts';
 import { earlierManagerFaults, earlierNodeFaults, ruleFaults, upgradeFault } from './domain_rule_faults.ts';
 import { nodeName } from './summaries.ts';
 
@@ -28,6 +35,7 @@ export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
   const services = view.servicesWithDomains();
   const entries = services.length === 0 ? [] : entryNodes(view);
   const earlier = entries.filter((node) => isUp(node) && !hasFeature(node, 'domain-rules')).map(entryOf);
+  const closedPortsOf = closedPortsAt(entries);
   for (const service of services) {
     const wanted = countTasks(view, service).desiredTasks;
     const routes = routesOf(view, service);
@@ -35,14 +43,19 @@ export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
     const Rules = shownRules({ ...rulesOf(service.spec).rules, redirectFrom: [] });
     for (const route of routes) {
       const status = certificateStatus(view, route.host);
-      domains.push({ ...listed(route, wanted, status), ...(Object.keys(Rules).length > 0 && { Rules }) });
+      const closed = closedPortsOf(route);
+      domains.push({
+        ...listed(route, wanted, closed, status),
+        ...(Object.keys(Rules).length > 0 && { Rules }),
+      });
+      faults.push(...closedPortFaults(route, closed));
       faults.push(...routeFaults(view, route), ...(status ? certificateFaults(route, status, now) : []));
       yield;
     }
     for (const { host, to } of redirectsOf(view, service)) {
       const status = certificateStatus(view, host);
       const route = { host, path: '', port: 0, service, replicas: [], lacksPort: false };
-      domains.push({ ...listed(route, 0, status), RedirectTo: to });
+      domains.push({ ...listed(route, 0, [], status), RedirectTo: to });
       faults.push(...(status ? certificateFaults(route, status, now) : []));
       yield;
     }
@@ -70,14 +83,21 @@ export function* listDomains(view: ReadView, now: number): Sliced<DomainList> {
   };
 }
 
-function listed(route: Route, wanted: number, status: CertificateStatus | undefined): ListedDomain {
+function listed(
+  route: Route,
+  wanted: number,
+  closed: readonly ClosedPort[],
+  status: CertificateStatus | undefined,
+): ListedDomain {
+  const starting = closed.filter(({ isLasting }) => !isLasting).length;
   return {
     Name: domainName(route),
     URL: `https://${domainName(route)}`,
     ServiceID: route.service.id,
     Service: route.service.spec.name,
     Port: route.port || (route.replicas[0]?.port ?? 0),
-    Replicas: route.replicas.length,
+    Replicas: route.replicas.length - closed.length,
+    ...(starting > 0 && { StartingReplicas: starting }),
     WantedReplicas: wanted,
     Certificate: status
       ? {

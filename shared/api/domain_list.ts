@@ -21,6 +21,8 @@ export interface ListedDomain {
   readonly Port: number;
   /** Replicas that get requests. */
   readonly Replicas: number;
+  /** Further replicas that do not listen on the port yet. Absent if there is none. */
+  readonly StartingReplicas?: number;
   readonly WantedReplicas: number;
   /** Absent without rules. */
   readonly Rules?: ShownRules;
@@ -42,7 +44,7 @@ export interface DomainFault {
   /** `critical`: clients fail now. */
   readonly Severity: 'critical' | 'warning';
   /** Tells apart the faults of one domain. Absent for a fault of entry nodes. */
-  readonly Kind?: 'port' | 'rival' | 'certificate' | 'rule' | 'release' | 'leader';
+  readonly Kind?: 'port' | 'closed' | 'rival' | 'certificate' | 'rule' | 'release' | 'leader';
   /** Names of the domains that have it. Empty: all. */
   readonly Domains: readonly string[];
   /** The entry nodes that have it, and on which to run the command. Empty: run it on a manager. */

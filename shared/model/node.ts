@@ -67,12 +67,25 @@ export interface ManagerStatus {
   readonly unreachableSince?: number;
 }
 
+/** A replica that refuses the proxy's connections. */
+export interface ClosedPort {
+  readonly taskId: Id;
+  readonly port: number;
+  /** False at first, because the program may still be starting. */
+  readonly isLasting: boolean;
+}
+
+/** Of one entry node. They are stored, and one is enough to explain a domain. */
+export const MAX_CLOSED_PORTS = 200;
+
 /** What an entry node last said about its proxy. */
 export interface NodeProxy {
   /** Empty while it serves everything. */
   readonly problem: string;
   /** Of the ACME account whose challenges it answers. */
   readonly thumbprint: string;
+  /** Absent if there is none. */
+  readonly closedPorts?: readonly ClosedPort[];
 }
 
 export interface Node {

@@ -102,7 +102,8 @@ test('the metrics port serves every metric of the Grafana board, and nothing of 
   const texts = await Promise.all(cluster.hosts.map((host) => fetchText(host, METRICS_PORT, '/metrics')));
   const all = texts.join('');
   const board = await readFile(`${projectRoot}deploy/grafana/skein.json`, 'utf8');
-  const used = new Set(board.match(/\b(?:skein|machine|container(?!_label))_\w+/g));
+  // Without a domain no proxy runs. The unit test of its metrics reads the board too.
+  const used = new Set(board.match(/\b(?:skein(?!_proxy)|machine|container(?!_label))_\w+/g));
   expect(used.size).toBeGreaterThan(20);
   expect([...used].filter((name) => !new RegExp(`^${name}[ {]`, 'm').test(all))).toEqual([]);
   expect(all).toMatch(/^container_memory_working_set_bytes\{.*swarm_service_name="web".*\} [1-9]/m);

@@ -85,6 +85,28 @@ test.each([
   expect(checkDomains(atOnce(listDomains(view, 0)))).toMatchObject(findings);
 });
 
+test('a closed port is a fault once it lasts', async () => {
+  const store = await storeWith('a.test:80', ['', '']);
+  const listWith = async (port: number, isLasting: boolean) => {
+    const proxy = { problem: '', thumbprint: '', closedPorts: [{ taskId: 't', port, isLasting }] };
+    await store.update((tx) => tx.update('node', { ...(tx.get('node', 'h1') ?? expect.fail()), proxy }));
+    return atOnce(listDomains(store.view, 0));
+  };
+  expect(await listWith(80, false)).toMatchObject({
+    Domains: [{ Replicas: 0, StartingReplicas: 1 }],
+    Faults: [],
+  });
+  expect(checkDomains(await listWith(80, true))).toMatchObject([
+    {
+      severity: 'critical',
+      aspect: 'closed',
+      problem: expect.stringMatching(/^a\.test: Port 80 is closed in web, .*127\.0\.0\.1 is not enough/),
+    },
+  ]);
+  // The domain has another port by now.
+  expect(await listWith(81, true)).toMatchObject({ Domains: [{ Replicas: 1 }], Faults: [] });
+});
+
 const failure = { reason: 'no such host', retryAt: 60_000 };
 
 test.each([

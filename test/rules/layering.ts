@@ -226,7 +226,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'worker/proxy': ['shared', 'worker/kernel', 'worker/runtime/host'],
   'worker/address_claim': ['shared'],
-  'worker/kept_logs': ['shared', 'worker/runtime'],
+  'worker/kept_logs': ['shared', 'worker/runtime', 'worker/proxy/api.ts'],
   'worker/user_network': ['shared', 'worker/events', 'worker/network/api.ts', 'worker/address_claim/api.ts'],
   'worker/plain_container': [
     'shared',

@@ -50,6 +50,7 @@ function world(requestMs = 0) {
       apply: ({ routes }) => step(`apply ${routes.length}`),
       idle: (_taskId, signal) => clock.sleep(requestMs, signal),
       status: () => ({ state: 'serving' }),
+      closedPorts: () => [],
       onStatus: () => () => undefined,
     },
   });

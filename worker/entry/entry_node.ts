@@ -23,7 +23,7 @@ export interface EntryNodeDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly network: EntryNetwork;
-  readonly proxy: Pick<DomainProxy, 'apply' | 'idle' | 'status' | 'onStatus'>;
+  readonly proxy: Pick<DomainProxy, 'apply' | 'idle' | 'status' | 'closedPorts' | 'onStatus'>;
 }
 
 export interface EntrySession {
@@ -180,8 +180,10 @@ export class EntryNode {
 
   private report(): void {
     const status = this.dependencies.proxy.status();
+    const closedPorts = this.dependencies.proxy.closedPorts();
     const proxy = this.outcome && {
       ...this.outcome,
+      ...(closedPorts.length > 0 && { closedPorts }),
       ...(status.state === 'failing' && { problem: status.problem }),
       ...(status.state === 'failing' && !status.servesRest && { thumbprint: '' }),
     };

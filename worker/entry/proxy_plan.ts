@@ -12,13 +12,14 @@ function backendKey(groups: RoutedService['groups'], at: number): number {
   return port + PORTS * groups.slice(0, at).filter((group) => group.port === port).length;
 }
 
-const routesOf = memo(({ id, name, groups, rules }: RoutedService): readonly ProxyRoute[] =>
+const routesOf = memo(({ id, name, stack, groups, rules }: RoutedService): readonly ProxyRoute[] =>
   groups.flatMap(({ names, replicas }, at) =>
     names.map(({ host, path }) => ({
       host,
       path,
       serviceId: id,
       serviceName: name,
+      ...(stack !== undefined && { stack }),
       port: backendKey(groups, at),
       replicas,
       ...(rules && { rules }),

@@ -68,8 +68,11 @@ function within<File extends Evictable>(files: readonly File[], cost: Cost, limi
   });
 }
 
-/** Each one-off command is a service of its own. Together they get the room of one. */
+/** Each one-off command is a service of its own. Together they get the room of one. An access log has room of its own. */
 function ownerOf(label: TaskLabel | undefined): string {
+  if (label?.isRequests) {
+    return `requests of ${label.serviceName}`;
+  }
   return label?.isOneOff === true ? `commands of ${label.stack}` : (label?.serviceName ?? '');
 }
 

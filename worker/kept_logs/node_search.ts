@@ -16,7 +16,7 @@ import { labelOf, type TaskLabel } from './task_label.ts';
 import { type LineSearch, lastLines, overlaps, taskLines } from './task_lines.ts';
 
 /** A search that finds nothing sends an empty record so often, because the manager gives up a silent node. */
-const SIGN_OF_LIFE_MS = 2_000;
+export const SIGN_OF_LIFE_MS = 2_000;
 /** conmon has written a line to its file this long after it took the line's time. */
 const WRITE_DELAY_MS = 100;
 
@@ -37,6 +37,8 @@ export interface LogQuery {
   readonly tail: number;
   /** The answer ends at `SearchHead.FollowAfter`. The manager gets later lines by a subscription. */
   readonly follow: boolean;
+  /** The access logs of the services, in place of what their tasks wrote. */
+  readonly requests?: boolean;
 }
 
 /** The first record of a node's answer. */
@@ -54,7 +56,7 @@ export interface NodeSearchDependencies {
   readonly tasks: () => readonly ContainerTask[];
 }
 
-interface Candidate {
+export interface Candidate {
   readonly task: LoggedTask;
   /** Undefined while the task has a container. */
   readonly keptFiles: readonly KeptFile[] | undefined;
@@ -69,8 +71,7 @@ export async function* searchNode(
   const followAfter = clock.now() - WRITE_DELAY_MS;
   const candidates = await candidatesOf(dependencies, query);
   yield { Services: [...new Set(candidates.map(({ task }) => task.ServiceName))], FollowAfter: followAfter };
-  const damaged = new Set<LoggedTask>();
-  const search: LineSearch = {
+  const search: Omit<LineSearch, 'onDamage'> = {
     clock,
     kept,
     signal,
@@ -79,10 +80,21 @@ export async function* searchNode(
     until: query.follow ? Math.min(query.until || followAfter, followAfter) : query.until,
     pattern: linePattern(query.pattern),
     isFollowed: (id) => query.follow && runtime.get(id)?.phase === 'running',
-    onDamage: (task) => damaged.add(task),
   };
+  yield* foundRecords(search, candidates, query.tail);
+}
+
+/** The wanted lines of all candidates in order of time, and then a warning for each damaged log. */
+export async function* foundRecords(
+  wanted: Omit<LineSearch, 'onDamage'>,
+  candidates: readonly Candidate[],
+  tail: number,
+): AsyncGenerator<LogRecord, void, undefined> {
+  const { clock } = wanted;
+  const damaged = new Set<LoggedTask>();
+  const search: LineSearch = { ...wanted, onDamage: (task) => damaged.add(task) };
   let sentAt = clock.monotonic();
-  for await (const lines of mergeByTime(sourcesOf(search, candidates, query.tail))) {
+  for await (const lines of mergeByTime(sourcesOf(search, candidates, tail))) {
     if (lines.length > 0 || clock.monotonic() - sentAt >= SIGN_OF_LIFE_MS) {
       yield* lines.length > 0 ? recordsOf(lines) : [{}];
       sentAt = clock.monotonic();
@@ -99,7 +111,7 @@ async function candidatesOf(
 ): Promise<readonly Candidate[]> {
   const candidates = new Map<Id, Candidate>();
   for (const [id, { label, files }] of await kept.list()) {
-    if (label !== undefined && isNamed(id, label, query)) {
+    if (label !== undefined && !label.isRequests && isNamed(id, label, query)) {
       candidates.set(id, { task: loggedTask(id, label), keptFiles: files });
     }
   }
@@ -113,7 +125,7 @@ async function candidatesOf(
   return [...candidates.values()];
 }
 
-function isNamed(id: Id, label: TaskLabel, { stack, within, services, task }: LogQuery): boolean {
+export function isNamed(id: Id, label: TaskLabel, { stack, within, services, task }: LogQuery): boolean {
   if (within?.some((pattern) => matchesStack(pattern, label.stack)) === false) {
     return false;
   }
@@ -123,7 +135,7 @@ function isNamed(id: Id, label: TaskLabel, { stack, within, services, task }: Lo
     : label.stack === stack && (isOfService || services.length === 0);
 }
 
-function loggedTask(id: Id, { serviceId, serviceName, slot, tty, details }: TaskLabel): LoggedTask {
+export function loggedTask(id: Id, { serviceId, serviceName, slot, tty, details }: TaskLabel): LoggedTask {
   return {
     ID: id,
     ServiceID: serviceId,

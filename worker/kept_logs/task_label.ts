@@ -4,6 +4,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { ContainerTask } from '../../shared/model/task.ts';
+import type { LoggedService } from '../proxy/api.ts';
 
 const FORMAT = 1;
 /** A task that ends by itself within this time has crashed. One that ran longer has done useful work. */
@@ -23,6 +24,8 @@ export interface TaskLabel {
   readonly hasCrashed: boolean;
   /** The container has handed over its last file. What may be left in its folder does not count. */
   readonly isComplete: boolean;
+  /** The log is of no task. It has the requests that this node's proxy took for the service. */
+  readonly isRequests?: true;
 }
 
 export function labelOf(task: ContainerTask, details = ''): TaskLabel {
@@ -39,6 +42,22 @@ export function labelOf(task: ContainerTask, details = ''): TaskLabel {
     isOneOff: isOneOff(task),
     hasCrashed: isUnwantedEnd && timestamp - task.meta.createdAt < SHORT_LIFE_MS,
     isComplete: false,
+  };
+}
+
+export function requestsLabel({ serviceId, serviceName, stack = '' }: LoggedService): TaskLabel {
+  return {
+    serviceId,
+    serviceName,
+    stack,
+    slot: 0,
+    tty: false,
+    details: '',
+    release: 0,
+    isOneOff: false,
+    hasCrashed: false,
+    isComplete: false,
+    isRequests: true,
   };
 }
 
@@ -61,6 +80,7 @@ export function parseLabel(text: string): TaskLabel | undefined {
       isOneOff: json.boolean('isOneOff'),
       hasCrashed: json.boolean('hasCrashed'),
       isComplete: json.boolean('isComplete'),
+      ...(json.boolean('isRequests') && { isRequests: true }),
     };
     return json.number('format') === FORMAT ? label : undefined;
   } catch (error) {

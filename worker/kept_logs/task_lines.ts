@@ -107,7 +107,7 @@ async function* linesIn(search: LineSearch, task: LoggedTask, parts: readonly Pa
   for (const { sequence, live } of parts) {
     if (before !== sequence - 1) {
       // No line continues across a gap.
-      yield await wanted(search, task, scanner.parser.end());
+      yield await wantedLines(search, task, scanner.parser.end());
       const within = live && (await streamWithin(live));
       if (within !== undefined && search.pattern.required === undefined) {
         scanner.parser.skipEndOfLine(within);
@@ -118,7 +118,7 @@ async function* linesIn(search: LineSearch, task: LoggedTask, parts: readonly Pa
     try {
       for await (const chunk of file ? logChunks(file, () => search.onDamage(task)) : []) {
         search.signal.throwIfAborted();
-        yield await wanted(search, task, scanner.add(chunk));
+        yield await wantedLines(search, task, scanner.add(chunk));
       }
     } finally {
       if (live === undefined) {
@@ -126,13 +126,13 @@ async function* linesIn(search: LineSearch, task: LoggedTask, parts: readonly Pa
       }
     }
   }
-  const unended = await wanted(search, task, scanner.parser.end());
+  const unended = await wantedLines(search, task, scanner.parser.end());
   yield search.isFollowed(task.ID) ? unended.map((line) => ({ ...line, IsOpen: true })) : unended;
 }
 
 /** A slow pattern must not hold the thread, which also answers DNS and sends heartbeats. */
-async function wanted(
-  search: LineSearch,
+export async function wantedLines(
+  search: Pick<LineSearch, 'clock' | 'since' | 'until' | 'pattern' | 'signal'>,
   task: LoggedTask,
   lines: readonly LogLine[],
 ): Promise<readonly FoundLine[]> {

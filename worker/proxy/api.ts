@@ -1,6 +1,7 @@
 // What the rest of skeind knows of the proxy that serves domains. Only this folder knows HAProxy's files and commands.
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { DomainRules, Front, Redirect } from '../../shared/model/networks/domain_rules.ts';
+import type { ClosedPort } from '../../shared/model/node.ts';
 
 export interface ProxyReplica {
   readonly taskId: string;
@@ -16,6 +17,8 @@ export interface ProxyRoute {
   readonly path: string;
   readonly serviceId: string;
   readonly serviceName: string;
+  /** Absent outside a stack. */
+  readonly stack?: string;
   /** The port that the route names, or 0. It only tells the routes of a service apart. */
   readonly port: number;
   /** Those that may get new requests. Routes with the same service and port have the same replicas. */
@@ -67,6 +70,17 @@ export interface ServiceCounters {
   readonly responseMs: number;
 }
 
+export type LoggedService = Pick<ProxyRoute, 'serviceId' | 'serviceName' | 'stack'>;
+
+/** Keeps the access log. No call waits or throws. */
+export interface RequestKeeper {
+  /** Takes all services with a domain, by id. */
+  name(services: ReadonlyMap<string, LoggedService>): void;
+  add(serviceId: string, time: string, text: string): void;
+  /** @param reason follows the word "because" */
+  noteLost(count: number, reason: string): void;
+}
+
 /** `start` adopts the proxy of an earlier skeind, which keeps its routes until the first plan. `stop` leaves it running. */
 export interface DomainProxy extends Startable {
   /**
@@ -81,7 +95,9 @@ export interface DomainProxy extends Startable {
    */
   idle(taskId: string, signal: AbortSignal): Promise<void>;
   status(): ProxyStatus;
-  /** @returns a function that removes the listener */
+  /** The replicas that refuse connections. */
+  closedPorts(): readonly ClosedPort[];
+  /** The listener also hears when the closed ports change. @returns a function that removes the listener */
   onStatus(listener: (status: ProxyStatus) => void): () => void;
   counters(): Promise<readonly ServiceCounters[]>;
 }

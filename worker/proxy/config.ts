@@ -1,5 +1,6 @@
 // The text of HAProxy's files: the settings, the order of the rules in `rules/`, and the backends.
 import { once } from '../../shared/once.ts';
+import { LOG_RING, LOG_ROUTER, NOTE_USER } from './access_log/config.ts';
 import { backendName, type Entries, FILE, MAP, type MapFile } from './names.ts';
 import {
   DROP_ODD_HEADERS,
@@ -44,6 +45,8 @@ const SETTINGS = `  uid ${NOBODY}
   stats socket unix@${FILE.workerSocket} mode 600 level admin
   fd-hard-limit 200000
   mworker-max-reloads 50
+  # A closed port is known soon after a start.
+  max-spread-checks 500ms
   tune.bufsize ${BUFFER_BYTES}
   tune.maxrewrite ${RESERVE_BYTES}
   tune.http.maxhdr ${HEADER_LINES_MAX}
@@ -54,6 +57,8 @@ const SETTINGS = `  uid ${NOBODY}
   ssl-load-extra-files none
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
+
+${LOG_RING}
 
 defaults
   mode http
@@ -85,6 +90,7 @@ defaults
 
 const ROUTER = `frontend router
   ${ROUTER_ENTRANCE}
+  ${LOG_ROUTER}
   # No rule uses these maps. skeind reads them after its own restart.
   acl noted str(),map(${FILE.owners}),map(${FILE.pages}),map(${FILE.headerNames}) -m found
   ${FIND_CLIENT}
@@ -93,6 +99,7 @@ const ROUTER = `frontend router
   ${FIND_ROUTE}
   ${CHECK_SPELLING}
   ${GUARDS}
+  ${NOTE_USER}
   ${TELL_REPLICA}
   ${STRIP_PREFIX}
   ${DROP_ODD_HEADERS}

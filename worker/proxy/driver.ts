@@ -6,6 +6,8 @@ import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Timer } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
+import type { ClosedPort } from '../../shared/model/node.ts';
+import { same } from '../../shared/model/same.ts';
 import type { DomainProxy, ProxyPlan, ProxyStatus, ServiceCounters } from './api.ts';
 import { hasCode, proxyFailed } from './errors.ts';
 import { Haproxy, type HaproxyDependencies, type HaproxyOptions } from './haproxy.ts';
@@ -14,6 +16,10 @@ import { Haproxy, type HaproxyDependencies, type HaproxyOptions } from './haprox
 const WATCH_MS = 1_000;
 /** After so many good looks in a row, retired servers are deleted and the back-off starts anew. */
 const CALM_LOOKS = 30;
+/** Closed ports and updates of packages are looked for at every so many looks. */
+const SURVEY_LOOKS = 10;
+/** After a change, and while a port is closed, each look is for closed ports, because a deploy waits for them. */
+const ALERT_LOOKS = 3;
 const RETRY = { firstMs: 100, lastMs: 5_000 };
 const IDLE_POLL = { firstMs: 10, lastMs: 250 };
 /** HAProxy is replaced after so many unanswered commands in a row. */
@@ -42,6 +48,8 @@ export class HaproxyDriver implements DomainProxy {
   private hasFailed = false;
   private silences = 0;
   private goodLooks = 0;
+  private alertLooks = 0;
+  private closed: readonly ClosedPort[] = [];
   private isStopped = false;
 
   constructor(dependencies: HaproxyDependencies, options: DriverOptions) {
@@ -58,6 +66,7 @@ export class HaproxyDriver implements DomainProxy {
     this.isStopped = true;
     this.timer?.cancel();
     await this.queue.run(() => this.haproxy.save().catch((error) => this.fail(error)));
+    await this.dependencies.accessLog?.close();
   }
 
   apply(plan: ProxyPlan): Promise<void> {
@@ -93,6 +102,10 @@ export class HaproxyDriver implements DomainProxy {
     return this.current;
   }
 
+  closedPorts(): readonly ClosedPort[] {
+    return this.closed;
+  }
+
   onStatus(listener: (status: ProxyStatus) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
@@ -116,9 +129,12 @@ export class HaproxyDriver implements DomainProxy {
     } else if (this.plan !== undefined && this.hasRoutes) {
       const problem = (await this.haproxy.serve(this.plan)).slice(0, PROBLEMS_MAX).join('; ');
       this.report(problem === '' ? { state: 'serving' } : { state: 'failing', problem, servesRest: true });
+      this.alertLooks = ALERT_LOOKS;
       this.lookAfter(this.watchMs);
     } else {
       await this.haproxy.end();
+      this.dependencies.accessLog?.name([]);
+      this.closed = [];
       this.backOff.reset();
       this.report({ state: 'off' });
     }
@@ -137,7 +153,23 @@ export class HaproxyDriver implements DomainProxy {
       this.backOff.reset();
       await this.haproxy.sweep();
     }
+    await this.survey();
     this.lookAfter(this.watchMs);
+  }
+
+  private async survey(): Promise<void> {
+    const isDue = this.goodLooks % SURVEY_LOOKS === 0;
+    if (isDue || this.alertLooks > 0 || this.closed.length > 0) {
+      this.alertLooks = Math.max(this.alertLooks - 1, 0);
+      const closed = await this.haproxy.closedPorts();
+      if (!same(closed, this.closed)) {
+        this.closed = closed;
+        this.tellListeners();
+      }
+    }
+    if (isDue && (await this.haproxy.hasUpdate())) {
+      await this.pass();
+    }
   }
 
   /** Never rejects. */
@@ -175,8 +207,12 @@ export class HaproxyDriver implements DomainProxy {
     if (status.state === 'failing') {
       this.dependencies.log.warn({ problem: status.problem }, 'the proxy does not serve every domain');
     }
+    this.tellListeners();
+  }
+
+  private tellListeners(): void {
     for (const listener of this.listeners) {
-      listener(status);
+      listener(this.current);
     }
   }
 }

@@ -4,9 +4,13 @@ import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
+import type { ClosedPort } from '../../shared/model/node.ts';
 import { homeNamespace, isNamespace } from '../kernel/namespace.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
+import type { AccessLog } from './access_log/access_log.ts';
+import { LOG_SOCKET } from './access_log/config.ts';
 import type { ProxyPlan, ServiceCounters } from './api.ts';
+import { readClosedPorts } from './closed_ports.ts';
 import { CommandSocket, type StatRow } from './command_socket.ts';
 import type { Layout } from './config.ts';
 import { serviceCounters } from './counters.ts';
@@ -15,7 +19,9 @@ import { ProxyFiles } from './files.ts';
 import { withListeners } from './listeners.ts';
 import { Master } from './master.ts';
 import { backendName, FILE } from './names.ts';
+import { ProgramUpdate } from './program_update.ts';
 import { COMMON_HEADERS, headerKey } from './rules/answers.ts';
+import { NOBODY } from './rules/edge.ts';
 import { serverPrefix, type Wanted, wantedOf } from './wanted.ts';
 import { Worker } from './worker.ts';
 
@@ -30,6 +36,8 @@ const ALL_SERVERS = '4 -1';
 export interface HaproxyDependencies {
   readonly clock: Clock;
   readonly log: Logger;
+  /** Absent: HAProxy drops the lines. */
+  readonly accessLog?: AccessLog;
 }
 
 export interface HaproxyOptions {
@@ -47,6 +55,7 @@ export class Haproxy {
   private readonly options: HaproxyOptions;
   private readonly files: ProxyFiles;
   private readonly socket: CommandSocket;
+  private readonly update: ProgramUpdate;
   private master: Master | undefined;
   /** Undefined while the worker's state is unknown. */
   private confirmed: { readonly worker: Worker; readonly wanted: Wanted; isSaved: boolean } | undefined;
@@ -56,6 +65,7 @@ export class Haproxy {
     this.dependencies = dependencies;
     this.options = options;
     this.files = new ProxyFiles(directory);
+    this.update = new ProgramUpdate(dependencies.clock, { directory, program: options.program ?? 'haproxy' });
     this.socket = new CommandSocket(dependencies.clock, join(directory, FILE.workerSocket), commandLimitMs);
   }
 
@@ -74,6 +84,9 @@ export class Haproxy {
     if (isNamespace(namespacePath)) {
       this.master = await this.withLauncher(namespacePath, (launch) => launch());
     }
+    if (this.master !== undefined) {
+      await this.receiveLog();
+    }
     return this.master !== undefined;
   }
 
@@ -84,19 +97,21 @@ export class Haproxy {
       await this.end();
     }
     this.master ??= await this.launch(plan.namespacePath, wanted);
+    this.dependencies.accessLog?.name(plan.routes);
+    await this.receiveLog();
     const known = this.confirmed?.worker;
     this.confirmed = undefined;
     let worker =
       known !== undefined && (await known.isCurrent()) ? known : await this.readWorker(this.master);
-    if (!(await this.changeByCommands(worker, wanted))) {
+    if (!(await this.changeByCommands(worker, wanted)) || this.update.isReady) {
       this.dependencies.log.info({ backends: wanted.backends.size }, 'reloading HAProxy');
       await this.files.replace(wanted, newLayout(wanted, worker.layout.certificates));
-      await this.master.reload();
+      await this.reload(this.master, worker);
       worker = await this.readWorker(this.master);
       await worker.change(wanted);
     }
     this.confirmed = { worker, wanted, isSaved: false };
-    return [...wanted.problems, ...worker.certificates.problems];
+    return [...wanted.problems, ...worker.certificates.problems, ...this.update.problems];
   }
 
   /**
@@ -108,6 +123,15 @@ export class Haproxy {
       throw proxyFailed('has ended unexpectedly. skeind starts it again');
     }
     return (await this.confirmed?.worker.isCurrent()) ?? false;
+  }
+
+  /** Whether the host has a new HAProxy or library, so that `serve` has something to do or to report. */
+  async hasUpdate(): Promise<boolean> {
+    return this.confirmed !== undefined && (await this.update.look(this.confirmed.worker.pid));
+  }
+
+  async closedPorts(): Promise<readonly ClosedPort[]> {
+    return this.confirmed === undefined ? [] : await readClosedPorts(this.socket);
   }
 
   /** Brings the files in step with the commands. That costs time for every domain, so no change waits for it. */
@@ -161,7 +185,23 @@ export class Haproxy {
     }
     this.master = undefined;
     this.confirmed = undefined;
+    this.update.reset();
+    await this.dependencies.accessLog?.close();
     await this.files.remove();
+  }
+
+  private async receiveLog(): Promise<void> {
+    await this.dependencies.accessLog?.listen(join(this.options.directory, FILE.jail, LOG_SOCKET), NOBODY);
+  }
+
+  private async reload(master: Master, { pid }: Worker): Promise<void> {
+    await this.update.beforeReload(pid);
+    await master.reload();
+    this.update.reset();
+    // The old worker is gone at once if it had no request.
+    const rows = await master.socket.stats(`@!${pid} show stat -1 ${ALL_SERVERS}`).catch(() => []);
+    const replicas = rows.filter((row) => row('svname').includes('_'));
+    this.dependencies.accessLog?.noteReload(replicas.reduce((sum, row) => sum + Number(row('scur')), 0));
   }
 
   /** @returns false if a reload is needed */
@@ -216,7 +256,11 @@ export class Haproxy {
     }
     return await withListeners(hostNamespace, (listeners) => {
       log.info({ program }, 'starting HAProxy');
-      return use(() => Master.launch(clock, directory, { program, namespacePath, listeners }));
+      return use(async () => {
+        // A ring that never had a reader drops lines without counting them.
+        await this.receiveLog();
+        return await Master.launch(clock, directory, { program, namespacePath, listeners });
+      });
     });
   }
 }

@@ -61,10 +61,13 @@ export class Worker {
     };
   }
 
+  get pid(): number {
+    return pidOf(this.info);
+  }
+
   /** False after a reload by somebody else. */
   async isCurrent(): Promise<boolean> {
-    const pidOf = (info: string) => /^Pid: (\d+)$/m.exec(info)?.[1];
-    return pidOf(await this.socket.ask('show info')) === pidOf(this.info);
+    return pidOf(await this.socket.ask('show info')) === this.pid;
   }
 
   /** Whether commands are enough. None adds a backend, a page or the name of a header. */
@@ -120,4 +123,8 @@ export class Worker {
   private newOwners({ backends }: Wanted): readonly string[] {
     return [...backends.keys()].filter((owner) => !this.owners.entries.has(owner));
   }
+}
+
+function pidOf(info: string): number {
+  return Number(/^Pid: (\d+)$/m.exec(info)?.[1] ?? 0);
 }

@@ -10,20 +10,25 @@ import { hasFeature } from '../../../shared/model/features.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { SearchHead } from '../../../worker/kept_logs/node_search.ts';
+import { formatTime } from '../../../worker/runtime/logs/cri_log.ts';
 import { type AskedNode, NodeAnswer } from './node_answer.ts';
 
 /** A node may name so many damaged files. */
 const MAX_NODE_WARNINGS = 20;
 /** A task has one unfinished line on each stream. */
 const MAX_OPEN_LINES = 10_000;
+/** A node may name any number, and this one is still a date. */
+const LATEST_TIME = Date.UTC(9999, 0);
 
 export interface ClusterSearchDependencies {
   readonly clock: Clock;
+  /** Why the lines of a node of an earlier release are missing. */
+  readonly whyTooOld: string;
   /** Gives the node's answer. The signal ends it. */
   readonly ask: (nodeId: Id, signal: AbortSignal) => Promise<Readable>;
 }
 
-interface Answering {
+export interface Answering {
   readonly node: AskedNode;
   readonly head: SearchHead;
   readonly answer: NodeAnswer;
@@ -39,11 +44,19 @@ export function isTooOld(node: Node): boolean {
   return node.status.state !== 'down' && node.description !== undefined && !hasFeature(node, 'kept-logs');
 }
 
+export function nodeWarning({ name }: AskedNode, warning: string): string {
+  return `error from node ${name}: ${warning}; some log lines are missing`;
+}
+
 export class ClusterSearch {
   /** Nodes whose lines are missing. */
   readonly missing = new Map<Id, AskedNode>();
   /** Lines that tasks are still writing. A reader that follows gets them whole later. */
   readonly openLines: FoundLine[] = [];
+  /** Answers that go on with new requests. */
+  readonly following: Answering[] = [];
+  /** The time of each node's last line, or of the beginning of its search if that is later. */
+  readonly lastTimes = new Map<Id, string>();
   private readonly dependencies: ClusterSearchDependencies;
   private readonly answering: Answering[] = [];
   private readonly warnings: string[] = [];
@@ -79,10 +92,7 @@ export class ClusterSearch {
       return;
     }
     if (stored.status.state === 'down' || isTooOld(stored)) {
-      this.giveUp(
-        node,
-        isTooOld(stored) ? 'its release cannot search logs, so upgrade it' : 'the node is down',
-      );
+      this.giveUp(node, isTooOld(stored) ? this.dependencies.whyTooOld : 'the node is down');
       return;
     }
     const over = new ChildAbort(signal);
@@ -100,17 +110,20 @@ export class ClusterSearch {
     }
   }
 
-  private async *linesOf({
-    node,
-    answer,
-    over,
-  }: Answering): AsyncGenerator<readonly FoundLine[], void, undefined> {
+  private async *linesOf(answering: Answering): AsyncGenerator<readonly FoundLine[], void, undefined> {
+    const { node, head, answer, over } = answering;
+    let lastTime = formatTime({ timestamp: Math.min(head.FollowAfter, LATEST_TIME), nanos: 0 });
     let warnings = 0;
     try {
       for (let record = await answer.record(); record !== undefined; record = await answer.record()) {
+        if (record.isCaughtUp) {
+          this.following.push(answering);
+          return;
+        }
+        lastTime = record.lines.findLast(({ Time }) => Time > lastTime)?.Time ?? lastTime;
         if (record.warning !== '' && warnings < MAX_NODE_WARNINGS) {
           warnings += 1;
-          this.warnings.push(`error from node ${node.name}: ${record.warning}; some log lines are missing`);
+          this.warnings.push(nodeWarning(node, record.warning));
         }
         const open = record.lines
           .filter(({ IsOpen }) => IsOpen)
@@ -121,7 +134,10 @@ export class ClusterSearch {
     } catch (error) {
       this.giveUp(node, `its answer ended early (${readableMessage(error)})`);
     } finally {
-      over.abort();
+      this.lastTimes.set(node.id, lastTime);
+      if (!this.following.includes(answering)) {
+        over.abort();
+      }
     }
   }
 

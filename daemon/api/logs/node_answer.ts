@@ -29,6 +29,8 @@ export interface AskedNode {
 export interface NodeRecord {
   readonly lines: readonly FoundLine[];
   readonly warning: string;
+  /** Later records of an access log have new lines. */
+  readonly isCaughtUp: boolean;
 }
 
 /** Ends the channel with the signal. */
@@ -108,6 +110,7 @@ export function readRecord(json: Fields, node: AskedNode): NodeRecord {
   return {
     lines: lines.map((line) => readLine({ ...line }, tasks)),
     warning: beginningOf(json.string('Warning'), MAX_WARNING_LENGTH),
+    isCaughtUp: json.boolean('CaughtUp'),
   };
 }
 

@@ -1,5 +1,5 @@
-// /skein/logs: the logs of a service, a task or a stack, also of removed ones, by time and pattern. Docker's own calls for
-// logs are in swarm/logs.ts, and show only the tasks that exist.
+// /skein/logs: the logs of a service, a task or a stack, also of removed ones, by time and pattern. With `requests`, their
+// access logs. Docker's own calls for logs are in swarm/logs.ts, and show only the tasks that exist.
 import { setMaxListeners } from 'node:events';
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
@@ -9,6 +9,7 @@ import { readableMessage, SkeinError } from '../../../shared/errors.ts';
 import { namesText } from '../../../shared/formats/amount_text.ts';
 import type { Fields } from '../../../shared/json_fields.ts';
 import { linePattern } from '../../../shared/logging/line_pattern.ts';
+import { hasFeature } from '../../../shared/model/features.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { LogQuery } from '../../../worker/kept_logs/node_search.ts';
@@ -19,6 +20,7 @@ import { sendStream } from '../streams/streaming.ts';
 import { readLogRange } from '../swarm/logs.ts';
 import { askedNode, ClusterSearch, isTooOld } from './cluster_search.ts';
 import { followLogs } from './follow.ts';
+import { followRequests } from './follow_requests.ts';
 import { postQuery } from './node_answer.ts';
 import { serviceSubject, stackSubject, type Subject } from './subject.ts';
 
@@ -54,16 +56,24 @@ export function logSearchRoutes(app: FastifyInstance, backend: LogSearchBackend,
     const range = readLogRange(asked);
     const subject = await subjectOf(backend, asked, context);
     const { selector } = subject;
+    const requests = asked.boolean('requests');
     const isOver = range.until !== 0 && range.until <= logSearch.clock.now();
     const follow = range.follow && !isOver && selector.serviceIds.length + selector.taskIds.length > 0;
     // Only the nodes know the stack of a removed task.
     const within = context.caller?.grant.spec.stacks;
-    const query: LogQuery = { ...subject.names, within, ...range, pattern, follow };
-    const nodes = await node.control().listNodes({ filters: {}, limit: MAX_SEARCHED_NODES + 1 }, context);
+    const query: LogQuery = { ...subject.names, within, ...range, pattern, follow, requests };
+    const listNodes = () => node.control().listNodes({ filters: {}, limit: MAX_SEARCHED_NODES + 1 }, context);
+    const nodes = (await listNodes()).filter((one) => !requests || mayHaveRequests(one));
     checkSearchable(nodes, [...running.values()], query);
     context.signal.throwIfAborted();
     setMaxListeners(2 * MAX_SEARCHED_NODES, context.signal);
-    const search = new ClusterSearch({ ...logSearch, ask: (id, signal) => ask(backend, id, query, signal) });
+    const search = new ClusterSearch({
+      ...logSearch,
+      whyTooOld: requests
+        ? 'its release keeps no access log, so upgrade it'
+        : 'its release cannot search logs, so upgrade it',
+      ask: (id, signal) => ask(backend, id, query, signal),
+    });
     running.set(search, nodes.length);
     context.signal.addEventListener('abort', () => running.delete(search), { once: true });
     await search.begin(nodes, context.signal);
@@ -71,6 +81,13 @@ export function logSearchRoutes(app: FastifyInstance, backend: LogSearchBackend,
     async function* records(): AsyncGenerator<LogRecord, void, undefined> {
       try {
         yield* search.records();
+        if (follow && requests) {
+          // It keeps its channels, so it still counts as running.
+          yield { CaughtUp: true };
+          const nodeAsker = { ...logSearch, nodes: listNodes, ask: ask.bind(undefined, backend) };
+          yield* followRequests(nodeAsker, query, search, context.signal);
+          return;
+        }
         running.delete(search);
         yield { CaughtUp: true };
         if (follow) {
@@ -103,8 +120,17 @@ function subjectOf({ node }: ClusterBackend, asked: Query, context: CallContext)
   return serviceSubject(node.control(), services[0], context);
 }
 
+/** A node of an earlier release counts only while it serves domains. */
+function mayHaveRequests(node: Node): boolean {
+  return hasFeature(node, 'kept-logs') || node.proxy !== undefined;
+}
+
 /** Without a pattern, Docker's calls give a better answer than a search that leaves out nodes. A client then uses those. */
-function checkSearchable(nodes: readonly Node[], running: readonly number[], { pattern }: LogQuery): void {
+function checkSearchable(
+  nodes: readonly Node[],
+  running: readonly number[],
+  { pattern, requests }: LogQuery,
+): void {
   const refuse = (reason: string) =>
     new SkeinError('not-implemented', 'no-log-search', `kept logs cannot be searched: ${reason}`);
   const old = nodes.filter(isTooOld).map((node) => askedNode(node).name);
@@ -115,7 +141,7 @@ function checkSearchable(nodes: readonly Node[], running: readonly number[], { p
   if (running.length >= MAX_SEARCHES || channels > MAX_SEARCH_CHANNELS) {
     throw refuse(`${running.length} searches run already, so try again later`);
   }
-  if (old.length > 0 && pattern === '') {
+  if (old.length > 0 && pattern === '' && !requests) {
     throw refuse(`upgrade ${namesText(old)} first`);
   }
 }
@@ -162,6 +188,7 @@ function readQuery(json: Fields): LogQuery {
     pattern: json.string('pattern'),
     tail: json.optionalNumber('tail') ?? -1,
     follow: json.boolean('follow'),
+    requests: json.boolean('requests'),
   };
 }
 

@@ -1,4 +1,5 @@
 // What entry nodes are told about one service that has domains, lends them, or has just lost them. Pure.
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { NO_RULES } from '../../../shared/model/networks/domain_rules.ts';
 import { domainsOf, hasDomains, isProtected, sameContainer } from '../../../shared/model/networks/domains.ts';
@@ -25,6 +26,7 @@ export function routedService(view: ReadView, service: Service, avoided: Readonl
     kind: 'service',
     id: service.id,
     name: service.spec.name,
+    ...stackField(service),
     groups: groupsOf(view, routesOf(view, service), avoided),
     ...(rules && { rules }),
     ...(redirects.length > 0 && { redirects }),
@@ -55,6 +57,7 @@ export function lentService(
     kind: 'service',
     id,
     name: giver.spec.name,
+    ...stackField(giver),
     isLent: true,
     groups: groupsOf(view, routes, avoided),
     rules: stricterOf(
@@ -111,4 +114,9 @@ function preferred(
 ): readonly RouteReplica[] {
   const others = replicas.filter(({ taskId }) => !avoided.has(view.get('task', taskId)?.nodeId ?? ''));
   return others.length > 0 ? others : replicas;
+}
+
+function stackField({ spec }: Service): Pick<RoutedService, 'stack'> {
+  const stack = spec.labels[STACK_LABEL];
+  return stack ? { stack } : {};
 }

@@ -29,6 +29,8 @@ export interface RoutedService {
   readonly kind: 'service';
   readonly id: Id;
   readonly name: string;
+  /** Absent outside a stack. */
+  readonly stack?: string;
   readonly groups: readonly RouteGroup[];
   /** A deploy moves these names to another service. They count only while that one does not serve them. */
   readonly isLent?: true;

@@ -25,7 +25,14 @@ import type { NodeVolumes__Output } from '../generated/skein/v1/NodeVolumes.ts';
 import { decodeMarkOrder, decodeNodeMark, encodeMarkOrder, encodeNodeMark } from '../objects/mark.ts';
 import { messages } from '../messages.ts';
 import { decodeNodeEncryption, encodeNodeEncryption } from '../objects/network_keys.ts';
-import { decodeNodeDescription, encodeNodeDescription, nodeAvailability, nodeRole } from '../objects/node.ts';
+import {
+  decodeNodeDescription,
+  decodeNodeProxy,
+  encodeNodeDescription,
+  encodeNodeProxy,
+  nodeAvailability,
+  nodeRole,
+} from '../objects/node.ts';
 import type { Encoded } from '../schema.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeTaskStatus, encodeTaskStatus } from '../objects/task.ts';
@@ -82,7 +89,10 @@ function encodeAgentMessage(message: AgentMessage): Encoded<AgentMessage__Output
     case 'path':
       return { ...NOTHING_OF_AGENT, path: { isEmptyFolder: false, ...message.finding } };
     case 'proxy':
-      return { ...NOTHING_OF_AGENT, proxy: { proxy: message.proxy, tokens: message.tokens ?? [] } };
+      return {
+        ...NOTHING_OF_AGENT,
+        proxy: { proxy: message.proxy && encodeNodeProxy(message.proxy), tokens: message.tokens ?? [] },
+      };
     case 'released':
       return { ...NOTHING_OF_AGENT, released: { taskIds: message.taskIds } };
     case 'address-claims':
@@ -136,7 +146,7 @@ function decodeAgentMessage(wire: AgentMessage__Output): AgentMessage {
       const { proxy, tokens } = required(wire.proxy, 'AgentMessage.proxy');
       return {
         kind: 'proxy',
-        ...(proxy && { proxy: { problem: proxy.problem, thumbprint: proxy.thumbprint } }),
+        ...(proxy && { proxy: decodeNodeProxy(proxy) }),
         ...(tokens.length > 0 && { tokens }),
       };
     }

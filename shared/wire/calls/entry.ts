@@ -9,7 +9,15 @@ const codec = messages.message('EntryItem');
 
 type WireService = NonNullable<ReturnType<typeof codec.decode>['service']>;
 
-const NO_SERVICE = { name: '', groups: [], lentGroups: [], rules: undefined, networkIds: [], leaving: [] };
+const NO_SERVICE = {
+  name: '',
+  stack: '',
+  groups: [],
+  lentGroups: [],
+  rules: undefined,
+  networkIds: [],
+  leaving: [],
+};
 
 /** Encodes an item once, although many nodes get it. */
 export const entryItemToBytes = memo((item: EntryItem) =>
@@ -43,7 +51,16 @@ export function entryItemFromBytes(bytes: Uint8Array): EntryItem {
   return serviceFromWire(id, required(wire.service, 'EntryItem.variant'));
 }
 
-function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds, leaving }: RoutedService) {
+function serviceToWire({
+  name,
+  stack = '',
+  isLent,
+  groups,
+  rules,
+  redirects = [],
+  networkIds,
+  leaving,
+}: RoutedService) {
   const isGuarded = rules !== undefined && needsRules(rules);
   const all = [
     ...groups.map(({ names, port, replicas }) => ({
@@ -63,6 +80,7 @@ function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds
   ];
   return {
     name,
+    stack,
     groups: isLent ? [] : all,
     lentGroups: isLent ? all : [],
     rules: rules && {
@@ -76,7 +94,7 @@ function serviceToWire({ name, isLent, groups, rules, redirects = [], networkIds
 }
 
 function serviceFromWire(id: string, wire: WireService): RoutedService {
-  const { name, rules, networkIds, leaving } = wire;
+  const { name, stack, rules, networkIds, leaving } = wire;
   const groups = [...wire.groups, ...wire.lentGroups];
   const redirects = groups
     .filter(({ redirectTo }) => redirectTo !== '')
@@ -85,6 +103,7 @@ function serviceFromWire(id: string, wire: WireService): RoutedService {
     kind: 'service',
     id,
     name,
+    ...(stack !== '' && { stack }),
     ...(wire.lentGroups.length > 0 && { isLent: true }),
     groups: groups
       .filter(({ redirectTo }) => redirectTo === '')

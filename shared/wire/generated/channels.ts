@@ -46,6 +46,7 @@ import type { ChannelAnnouncement as _skein_v1_ChannelAnnouncement, ChannelAnnou
 import type { ChannelAnnouncerClient as _skein_v1_ChannelAnnouncerClient, ChannelAnnouncerDefinition as _skein_v1_ChannelAnnouncerDefinition } from './skein/v1/ChannelAnnouncer.ts';
 import type { ChannelMessage as _skein_v1_ChannelMessage, ChannelMessage__Output as _skein_v1_ChannelMessage__Output } from './skein/v1/ChannelMessage.ts';
 import type { ChannelsClient as _skein_v1_ChannelsClient, ChannelsDefinition as _skein_v1_ChannelsDefinition } from './skein/v1/Channels.ts';
+import type { ClosedPort as _skein_v1_ClosedPort, ClosedPort__Output as _skein_v1_ClosedPort__Output } from './skein/v1/ClosedPort.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from './skein/v1/ClusterSpec.ts';
@@ -269,6 +270,7 @@ export interface ProtoGrpcType {
       ChannelAnnouncer: SubtypeConstructor<typeof grpc.Client, _skein_v1_ChannelAnnouncerClient> & { service: _skein_v1_ChannelAnnouncerDefinition }
       ChannelMessage: MessageTypeDefinition<_skein_v1_ChannelMessage, _skein_v1_ChannelMessage__Output>
       Channels: SubtypeConstructor<typeof grpc.Client, _skein_v1_ChannelsClient> & { service: _skein_v1_ChannelsDefinition }
+      ClosedPort: MessageTypeDefinition<_skein_v1_ClosedPort, _skein_v1_ClosedPort__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterSpec: MessageTypeDefinition<_skein_v1_ClusterSpec, _skein_v1_ClusterSpec__Output>

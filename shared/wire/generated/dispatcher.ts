@@ -42,6 +42,7 @@ import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaCo
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { ChallengeRecord as _skein_v1_ChallengeRecord, ChallengeRecord__Output as _skein_v1_ChallengeRecord__Output } from './skein/v1/ChallengeRecord.ts';
 import type { ChallengeTokens as _skein_v1_ChallengeTokens, ChallengeTokens__Output as _skein_v1_ChallengeTokens__Output } from './skein/v1/ChallengeTokens.ts';
+import type { ClosedPort as _skein_v1_ClosedPort, ClosedPort__Output as _skein_v1_ClosedPort__Output } from './skein/v1/ClosedPort.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
 import type { ClusterSpec as _skein_v1_ClusterSpec, ClusterSpec__Output as _skein_v1_ClusterSpec__Output } from './skein/v1/ClusterSpec.ts';
@@ -261,6 +262,7 @@ export interface ProtoGrpcType {
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       ChallengeRecord: MessageTypeDefinition<_skein_v1_ChallengeRecord, _skein_v1_ChallengeRecord__Output>
       ChallengeTokens: MessageTypeDefinition<_skein_v1_ChallengeTokens, _skein_v1_ChallengeTokens__Output>
+      ClosedPort: MessageTypeDefinition<_skein_v1_ClosedPort, _skein_v1_ClosedPort__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
       ClusterSpec: MessageTypeDefinition<_skein_v1_ClusterSpec, _skein_v1_ClusterSpec__Output>

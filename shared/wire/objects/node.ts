@@ -6,6 +6,7 @@ import type {
   NodeCertificate,
   NodeDescription,
   NodeMembership,
+  NodeProxy,
   NodeRole,
   NodeSpec,
   NodeState,
@@ -22,6 +23,7 @@ import type { NodeAvailability__Output } from '../generated/skein/v1/NodeAvailab
 import type { NodeCertificate__Output } from '../generated/skein/v1/NodeCertificate.ts';
 import type { NodeDescription__Output } from '../generated/skein/v1/NodeDescription.ts';
 import type { NodeMembership__Output } from '../generated/skein/v1/NodeMembership.ts';
+import type { NodeProxy__Output } from '../generated/skein/v1/NodeProxy.ts';
 import type { NodeRole__Output } from '../generated/skein/v1/NodeRole.ts';
 import type { NodeSpec__Output } from '../generated/skein/v1/NodeSpec.ts';
 import type { NodeState__Output } from '../generated/skein/v1/NodeState.ts';
@@ -193,6 +195,19 @@ function decodeCertificate(wire: NodeCertificate__Output): NodeCertificate {
   };
 }
 
+export function encodeNodeProxy({
+  problem,
+  thumbprint,
+  closedPorts = [],
+}: NodeProxy): Encoded<NodeProxy__Output> {
+  return { problem, thumbprint, closedPorts };
+}
+
+export function decodeNodeProxy({ problem, thumbprint, closedPorts }: NodeProxy__Output): NodeProxy {
+  const closed = closedPorts.map(({ taskId, port, isLasting }) => ({ taskId, port, isLasting }));
+  return { problem, thumbprint, ...(closed.length > 0 && { closedPorts: closed }) };
+}
+
 export function encodeNode(node: Node): Encoded<Node__Output> {
   return {
     id: node.id,
@@ -203,7 +218,7 @@ export function encodeNode(node: Node): Encoded<Node__Output> {
     status: encodeNodeStatus(node.status),
     managerStatus: node.managerStatus && encodeManagerStatus(node.managerStatus),
     drainDeadlineUs: node.drainDeadline === undefined ? undefined : encodeTime(node.drainDeadline),
-    proxy: node.proxy,
+    proxy: node.proxy && encodeNodeProxy(node.proxy),
     overlayIndex: node.overlayIndex,
     vtepAddress: node.vtepAddress,
     certificate: encodeCertificate(node.certificate),
@@ -236,7 +251,7 @@ export function decodeNode(wire: Node__Output): Node {
     node.drainDeadline = decodeTime(wire.drainDeadlineUs, 'Node.drain_deadline');
   }
   if (wire.proxy) {
-    node.proxy = { problem: wire.proxy.problem, thumbprint: wire.proxy.thumbprint };
+    node.proxy = decodeNodeProxy(wire.proxy);
   }
   if (wire.encryption) {
     node.encryption = decodeNodeEncryption(wire.encryption);

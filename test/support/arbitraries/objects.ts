@@ -21,7 +21,7 @@ import type {
   NetworkKeyring,
   NodeEncryption,
 } from '../../../shared/model/networks/network_keys.ts';
-import type { Node, NodeDescription, NodeSpec } from '../../../shared/model/node.ts';
+import type { ClosedPort, Node, NodeDescription, NodeProxy, NodeSpec } from '../../../shared/model/node.ts';
 import type { ModelObjects, TableName } from '../../../shared/model/objects.ts';
 import type { Config, Secret, SecretSpec } from '../../../shared/model/secret.ts';
 import type {
@@ -418,12 +418,19 @@ export const nodeDescription: Arbitrary<NodeDescription> = record<NodeDescriptio
   networks: texts,
 });
 
+const closedPort = record<ClosedPort>({ taskId: id, port: fc.nat(), isLasting: fc.boolean() });
+
+export const nodeProxy = record<NodeProxy>(
+  { problem: text, thumbprint: text, closedPorts: fc.array(closedPort, { minLength: 1, maxLength: 2 }) },
+  ['closedPorts'],
+);
+
 export const node: Arbitrary<Node> = record<Node>(
   {
     id,
     meta,
     spec: nodeSpec,
-    proxy: fc.record({ problem: text, thumbprint: text }, { noNullPrototype: true }),
+    proxy: nodeProxy,
     drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,

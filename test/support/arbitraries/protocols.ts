@@ -21,6 +21,7 @@ import {
   dataMark,
   nodeDescription,
   nodeEncryption,
+  nodeProxy,
   secret,
   service,
   task,
@@ -94,7 +95,7 @@ export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(
   fc.record(
     {
       kind: kind('proxy'),
-      proxy: fc.record({ problem: text, thumbprint: text }, plain),
+      proxy: nodeProxy,
       tokens: fc.array(text, { minLength: 1 }),
     },
     { ...plain, requiredKeys: ['kind'] },

@@ -14,7 +14,7 @@ import { type LogLimits, logLimits } from '../../runtime/logs/log_options.ts';
 import { LogRotation } from '../../runtime/logs/log_rotation.ts';
 import { KeptLogs } from '../kept_logs.ts';
 import { type LogQuery, searchNode } from '../node_search.ts';
-import { labelOf } from '../task_label.ts';
+import { labelOf, type TaskLabel } from '../task_label.ts';
 
 export const HOUR_AGO = Date.now() - 3_600_000;
 export const ALL: LogQuery = {
@@ -38,6 +38,8 @@ export class NodeBed {
   readonly tasks = new Map<string, ContainerTask>();
   limits: LogLimits = logLimits(undefined);
   freeBytes = 2 ** 40;
+  /** For a log that is of no task. */
+  otherLabel: (id: string) => TaskLabel | undefined = () => undefined;
   kept = this.newKeeper();
   rotation = this.newRotation();
 
@@ -121,7 +123,7 @@ export class NodeBed {
         log: silentLogger,
         labelOf: (id) => {
           const found = this.tasks.get(id);
-          return found && labelOf(found);
+          return found ? labelOf(found) : this.otherLabel(id);
         },
         disk: async () => ({ bytes: 2 ** 40, freeBytes: this.freeBytes }),
       },

@@ -1,5 +1,6 @@
 // The frontends on ports 80 and 443. They end TLS, refuse messages with unclear framing, and hand each request to the
 // router of the newest worker. They know no route, so an old worker never serves by old rules.
+import { LEAVE_TO_ROUTER, LOG_EDGE } from '../access_log/config.ts';
 import { FILE } from '../names.ts';
 import { EXPECT_PROXY_PROTOCOL } from './front.ts';
 
@@ -16,6 +17,7 @@ export const TOKEN = String.raw`\w!\x23-\x27*+.^\x60|~-`;
  * in another way than HAProxy. So these rules refuse such headers again.
  */
 const HAND_OVER = String.raw`option accept-invalid-http-request
+  ${LOG_EDGE}
   http-request deny deny_status 400 if { req.hdr_names(:) -m reg '[^:${TOKEN}]' } || { req.hdrs -m reg '\x00' }
   use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
   default_backend newest_router`;
@@ -48,12 +50,14 @@ frontend https
 # closing a kept connection. It answers 502 only on new connections. So each request reaches the router on a new one.
 # After a reload, this also leads the requests of the old worker's clients to the new worker.
 backend newest_router
+  ${LEAVE_TO_ROUTER}
   option http-server-close
   http-reuse never
   server router unix@/${ROUTER_SOCKET} send-proxy-v2
 
 # gRPC needs trailers, and streams in both directions.
 backend newest_router_h2
+  ${LEAVE_TO_ROUTER}
   http-reuse never
   server router unix@/${HTTP2_ROUTER_SOCKET} send-proxy-v2 proto h2 max-reuse 0 pool-max-conn 0
 `;

@@ -11,6 +11,7 @@ export interface RoutedService {
   'leaving'?: (_skein_v1_LeavingReplica)[];
   'rules'?: (_skein_v1_RouteRules | null);
   'lentGroups'?: (_skein_v1_RouteGroup)[];
+  'stack'?: (string);
   '_rules'?: "rules";
 }
 
@@ -21,5 +22,6 @@ export interface RoutedService__Output {
   'leaving': (_skein_v1_LeavingReplica__Output)[];
   'rules'?: (_skein_v1_RouteRules__Output | null);
   'lentGroups': (_skein_v1_RouteGroup__Output)[];
+  'stack': (string);
   '_rules'?: "rules";
 }
