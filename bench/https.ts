@@ -1,12 +1,15 @@
-// HTTPS by domain on one lab host: requests a second and memory beside a hand-configured HAProxy and Traefik, and the cost
-// of one change among few and many domains. As root: bench/run.sh https
+// HTTPS by domain on one lab host: requests a second and memory beside a hand-configured HAProxy and Traefik, all with the same
+// rules and a log. Also an upload by HTTP/2 and HTTP/1.1, and the cost of one change among few and many domains.
+// As root: bench/run.sh https
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DOMAIN_LABEL } from '../shared/api/domain_label.ts';
-import { HOST, PORTS, Rivals } from './https/rivals.ts';
+import { HEADER_PREFIX, ruleLabel } from '../shared/api/domain_rule_names.ts';
+import { HOST, PORTS, Rivals, RULES } from './https/rivals.ts';
+import { compareUploads } from './https/upload.ts';
 import { IMAGE, importWebImage, run, say, webArchive } from './support/contender.ts';
 import { until } from './support/engine.ts';
 import { Lab, labOptions, SkeinHost } from './support/lab.ts';
@@ -21,6 +24,9 @@ const NETWORK = 'front';
 /** Between two changes, so that they share no work. */
 const PAUSE_MS = 200;
 const POLL_MS = 2;
+const UPLOAD_HOST = 'upload.test';
+const SECRET = 'staff';
+const LOGIN = Buffer.from(`${RULES.user}:${RULES.password}`).toString('base64');
 
 const { values } = readOptions({
   options: {
@@ -28,8 +34,15 @@ const { values } = readOptions({
     seconds: { type: 'string', default: '2' },
     domains: { type: 'string', default: '1000' },
     changes: { type: 'string', default: '30' },
+    uploads: { type: 'string', default: '5' },
+    megabytes: { type: 'string', default: '8' },
+    // A program named haproxy, for skein and its rival. HTTP/2 needs version 3.0.
+    haproxy: { type: 'string' },
   },
 });
+if (values.haproxy !== undefined) {
+  process.env['PATH'] = `${dirname(values.haproxy)}:${process.env['PATH']}`;
+}
 const lab = new Lab(labOptions());
 const host = new SkeinHost(lab);
 const { engine } = host;
@@ -40,6 +53,13 @@ const rivals = new Rivals(directory);
 function labelsFor(domain: string): Record<string, string> {
   return { [DOMAIN_LABEL]: `${domain}:${PORTS.application}` };
 }
+
+const RULE_LABELS = {
+  [DOMAIN_LABEL]: `${HOST}:${PORTS.application}, ${UPLOAD_HOST}:${PORTS.sink}`,
+  [ruleLabel('login')]: SECRET,
+  [ruleLabel('allow')]: RULES.allowed,
+  [`${HEADER_PREFIX}Strict-Transport-Security`]: RULES.hsts,
+};
 
 /** @returns the network namespace and the address of its one task */
 async function startService(name: string, rest: object): Promise<{ namespace: string; address: string }> {
@@ -57,7 +77,7 @@ function untilAnswer(domain: string, status: number, { port = 443, everyMs = 100
   const target = {
     host: lab.address('h1'),
     port,
-    headers: { host: domain },
+    headers: { host: domain, authorization: `Basic ${LOGIN}` },
     agent: false,
     rejectUnauthorized: false,
   };
@@ -77,7 +97,7 @@ async function proxyPids(): Promise<readonly number[]> {
 
 /** wrk takes the name for TLS from its URL, so it gets a hosts file of its own. */
 async function load(port: number): Promise<{ rate: number; requests: number }> {
-  const wrk = `wrk -t 1 -c ${CONNECTIONS} -d ${Number(values.seconds)}s https://${HOST}:${port}/`;
+  const wrk = `wrk -t 1 -c ${CONNECTIONS} -d ${Number(values.seconds)}s -H 'Authorization: Basic ${LOGIN}' https://${HOST}:${port}/`;
   const script = `mount --bind "$0" /etc/hosts && exec ${wrk}`;
   const output = await lab.command(
     'exec',
@@ -107,18 +127,20 @@ async function compareProxies(replica: string): Promise<string> {
   const { namespace } = await startService('edge', { EndpointSpec: { Ports } });
   await rivals.makeCertificate();
   await writeFile(`${directory}/hosts`, `${lab.address('h1')} ${HOST}\n`);
+  // skeind keeps the log, so its processor time counts. Its memory is there anyway.
+  const skeind = (await host.daemons()).get('skeind') ?? 0;
   const proxies = [
-    { name: 'skein', port: 443, pids: await proxyPids() },
+    { name: 'skein', port: 443, pids: await proxyPids(), helpers: [skeind] },
     { name: 'HAProxy by hand', port: PORTS.haproxy, pids: [await rivals.haproxy(namespace, replica)] },
     { name: 'Traefik', port: PORTS.traefik, pids: [await rivals.traefik(namespace, replica)] },
-  ].map((proxy) => ({ ...proxy, rates: [] as number[], costs: [] as number[] }));
+  ].map((proxy) => ({ helpers: [], ...proxy, rates: [] as number[], costs: [] as number[] }));
   await Promise.all(proxies.map(({ port }) => untilAnswer(HOST, 200, { port })));
   for (let round = 1; round <= Number(values.rounds); round += 1) {
-    for (const { port, pids, rates, costs } of proxies) {
-      const before = await processorMs(pids);
+    for (const { port, pids, helpers, rates, costs } of proxies) {
+      const before = await processorMs([...pids, ...helpers]);
       const { rate, requests } = await load(port);
       rates.push(rate);
-      costs.push((((await processorMs(pids)) - before) * 1000) / requests);
+      costs.push((((await processorMs([...pids, ...helpers])) - before) * 1000) / requests);
     }
     say(`round ${round}: ${proxies.map(({ rates }) => rates.at(-1)?.toFixed(0)).join(' ')}`);
   }
@@ -135,7 +157,8 @@ async function compareProxies(replica: string): Promise<string> {
       mebibytes(pssKib),
     ]);
   }
-  return table(rows);
+  const logged = await lab.command('exec', 'h1', ...'skein service logs --requests --summary web'.split(' '));
+  return `${table(rows)}\n\nskein's access log:\n${logged.trimEnd()}`;
 }
 
 /** Each is a service with a certificate and without replicas. */
@@ -208,11 +231,25 @@ try {
   await host.start();
   await importWebImage(engine, await webArchive(directory));
   await engine.call('POST', '/networks/create', { Name: NETWORK, Driver: 'overlay' });
-  const web = await startService('web', { Labels: labelsFor(HOST) });
+  await engine.call('POST', '/secrets/create', { Name: SECRET, Data: LOGIN });
+  const web = await startService('web', { Labels: RULE_LABELS });
   await rivals.application(web.namespace);
   await untilAnswer(HOST, 200);
   if (Number(values.rounds) > 0) {
     process.stdout.write(`${await compareProxies(web.address)}\n\n`);
+  }
+  if (Number(values.uploads) > 0) {
+    rivals.sink(web.namespace);
+    await untilAnswer(UPLOAD_HOST, 200);
+    const uploads = await compareUploads({
+      address: lab.address('h1'),
+      host: UPLOAD_HOST,
+      login: LOGIN,
+      directory,
+      megabytes: Number(values.megabytes),
+      rounds: Number(values.uploads),
+    });
+    process.stdout.write(`${uploads}\n\n`);
   }
   if (Number(values.changes) > 0) {
     process.stdout.write(`${await compareSizes(Number(values.domains))}\n`);

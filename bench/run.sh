@@ -17,7 +17,7 @@ case $name in
   logs) tools=zstd ;;
   command) tools=docker ;;
   volume_move) tools=rsync ;;
-  https) tools='haproxy wrk openssl' ;;
+  https) tools='haproxy wrk openssl curl' ;;
   raft) tools=etcd ;;
   net) tools='iperf3 wrk sockperf' ;;
   pull | image_travel) tools=docker-registry ;;
