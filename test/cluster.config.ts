@@ -67,6 +67,7 @@ const PAIRED = files([
   'host_shapes',
   'images',
   'ipv6_only',
+  'laptop',
   'local_services',
   'main_job',
   'network_features',

@@ -90,6 +90,11 @@ export class Client {
     return (await this.connected()).address;
   }
 
+  /** A client with the rights of a grant. Once this one has found its manager, that one has the same. */
+  actingAs(grant: string): Client {
+    return new Client({ ...(this.line?.address ?? this.target), as: grant });
+  }
+
   /** Ends all connections, and an ssh login that they share. */
   close(): void {
     this.line?.transport.options.agent.destroy();

@@ -1,6 +1,6 @@
 // The people of a shared page. Each is a grant, and the daemon gives each only the rights of that grant.
 import type { OwnAccessJson } from '../../shared/api/access.ts';
-import { ApiError, Client } from '../client/client.ts';
+import { ApiError, type Client } from '../client/client.ts';
 import { CliError } from '../errors.ts';
 
 export const MIN_PASSWORD_CHARACTERS = 12;
@@ -44,7 +44,7 @@ export class Users {
   }
 
   clientOf(user: string): Client {
-    const client = this.clients.get(user) ?? new Client({ ...this.api.endpoint, as: user });
+    const client = this.clients.get(user) ?? this.api.actingAs(user);
     this.clients.set(user, client);
     return client;
   }
