@@ -53,7 +53,11 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
         ...env,
       },
     });
-  const succeeded = (stdout: RegExp) => ({ code: 0, stdout: expect.stringMatching(stdout), stderr: expect.any(String) });
+  const succeeded = (stdout: RegExp) => ({
+    code: 0,
+    stdout: expect.stringMatching(stdout),
+    stderr: expect.any(String),
+  });
 
   beforeAll(async () => {
     await Promise.all([laptop.install(), ...HOSTS.map((host) => startSshd(host))]);
@@ -78,12 +82,16 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
   it('the package has no dependency, no script and none of the calls of Linux', async () => {
     expect(readdirSync(laptop.installed)).not.toContain('node_modules');
     expect(readFileSync(join(laptop.installed, 'package.json'), 'utf8')).not.toMatch(/scripts|ependencies/);
-    expect(readFileSync(join(laptop.installed, 'dist/cli/bundle.js'), 'utf8')).not.toMatch(/koffi|libc\.so|\/proc\/self/);
+    expect(readFileSync(join(laptop.installed, 'dist/cli/bundle.js'), 'utf8')).not.toMatch(
+      /koffi|libc\.so|\/proc\/self/,
+    );
   });
 
   it('ssh asks about each new host once, and a job refuses a host that is not pinned', async () => {
     const env = { SSH_ASKPASS: 'answer', SSH_ASKPASS_REQUIRE: 'force' };
-    expect(await laptop.shell(`skein context create prod ${MANAGERS}; skein context use prod`, { env })).toEqual({
+    expect(
+      await laptop.shell(`skein context create prod ${MANAGERS}; skein context use prod`, { env }),
+    ).toEqual({
       code: 0,
       stdout: 'prod\nprod\n',
       stderr: '',
@@ -92,7 +100,9 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
     expect(await said('skein version')).toContain('darwin/');
     expect(await job('up main', 'live', { DEPLOY_KNOWN_HOSTS: '# none' })).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/no manager of context prod answers:(?:\n.*Host key verification failed.*){3}/),
+      stderr: expect.stringMatching(
+        /no manager of context prod answers:(?:\n.*Host key verification failed.*){3}/,
+      ),
     });
   });
 

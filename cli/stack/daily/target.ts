@@ -5,12 +5,13 @@ import type { Client } from '../../client/client.ts';
 import type { Service } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { ContextStore } from '../../contexts/store.ts';
-import { CliError, UsageError } from '../../errors.ts';
+import { CliError, messageOf, UsageError } from '../../errors.ts';
 import { text, type Values } from '../../flags/flag.ts';
 import { ComposeError, NoComposeFile, suggestion } from '../compose/errors.ts';
 import { loadOptions, PROJECT_FLAGS } from '../compose/flags.ts';
 import type { ProjectOutline } from '../compose/load.ts';
 import type { OpenProject } from '../compose/open.ts';
+import type { ProjectContext } from '../compose/project.ts';
 import { serviceName } from '../model.ts';
 import { otherOrigin, readOrigin } from '../origin.ts';
 import { followProject, isTyped } from '../project_context.ts';
@@ -63,17 +64,17 @@ export async function enterFolder(
   if (isTyped(context.api.endpoint)) {
     return;
   }
+  let wish: ProjectContext | undefined;
   try {
-    followProject(context, (await open())?.context());
-  } catch (error) {
-    if (!(error instanceof ComposeError)) {
-      throw error;
-    }
+    wish = (await open())?.context();
+  } catch (cause) {
     // A mistake in some file must not keep a command from a stack that it names, unless it may hide a context.
     if (new ContextStore(context.env).names().length > 0) {
-      throw new CliError(`${error.message}\nThis project may name a context. Mend it, or add --context`);
+      const advice = 'This project may name a context. Mend it, or add --context';
+      throw new CliError(`${messageOf(cause)}\n${advice}`, { cause });
     }
   }
+  followProject(context, wish);
 }
 
 /** What a command does if the folder names a stack that was deployed from elsewhere. Many folders are named `app`. */
