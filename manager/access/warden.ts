@@ -42,6 +42,7 @@ import { surroundingsIn } from './surroundings.ts';
 
 /** A deploy cuts the name of a secret or config to this, and adds the digest of its content. */
 const DATA_NAME_BASE = 47;
+const DIGEST = /\.[0-9a-f]{16}$/;
 
 type Noun = 'service' | 'network' | DataKind;
 
@@ -267,7 +268,8 @@ function nameReach(noun: Noun, scope: Scope): readonly Reach[] {
   const text = name.startsWith(prefix)
     ? 'has a name of another stack'
     : `has a name that does not begin with ${prefix}`;
-  return [noun === 'service' ? { text } : { text, kind: noun, value: name }];
+  const value = isData ? name.replace(DIGEST, '') : name;
+  return [noun === 'service' ? { text } : { text, kind: noun, value }];
 }
 
 /** The entry nodes would serve it for these hosts, whichever stack has them. A version without data is never served. */
