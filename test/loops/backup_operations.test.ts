@@ -13,7 +13,7 @@ import { silentLogger } from '../../shared/log.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { AttemptId, BeginRequest, WorkStep } from '../../shared/protocol/backup.ts';
 import { seededRandom } from '../../shared/random.ts';
-import { taskSpec } from '../support/objects.ts';
+import { NO_META, taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
 const SETTINGS = {
@@ -248,4 +248,26 @@ it('nothing is stored while a manager lacks operations', async () => {
   });
   await loops.setFeatures(FEATURE_PLUGINS.filter(({ name }) => name !== 'operations'));
   expect([await begin(NOW), await begin(restoreOf('a')), states()]).toEqual(['', '', []]);
+});
+
+it("the role deploy restores only its stack's volumes, and cancels only its own backup", async () => {
+  const spec = { name: 'ci', role: 'deploy', stacks: ['shop'], sshKeys: [], endsAt: 0, createdBy: '' } as const;
+  await loops.store.update((tx) => tx.create('access', { id: 'ci', meta: NO_META, kind: 'grant', spec }));
+  const context = { ...CONTEXT, peer: { kind: 'local', grantId: 'ci' } } as const;
+  const ask = (wish: BeginRequest['wish']) => manager.begin({ wish, author: 'ci' }, context);
+  for (const wish of [
+    restoreOf(),
+    restoreOf('a'),
+    restoreOf('/srv/shop'),
+    { ...restoreOf('a'), as: 'shop_copy' },
+    { ...restoreOf('shop_data'), as: 'b2' },
+    { ...restoreOf('shop_data'), as: '/etc/cron.d' },
+    { kind: 'forget', ids: ['0123abcd'] } as const,
+  ]) {
+    await expect(ask(wish)).rejects.toMatchObject({ kind: 'denied' });
+  }
+  await ask({ ...restoreOf('shop_data'), as: 'shop_copy' });
+  const cancelAsCi = (ref: string) => loops.api.cancelOperation({ ref, author: 'ci' }, context);
+  await expect(cancelAsCi(await begin(NOW))).rejects.toMatchObject({ kind: 'denied' });
+  await cancelAsCi((await ask(NOW)).id);
 });
