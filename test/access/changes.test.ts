@@ -42,7 +42,11 @@ describe('services', () => {
 
   it('scales its own service, and cannot take it out of its stack', async () => {
     await bed.must('ci', 'POST /services/create', serviceOf('shop_a'));
-    await bed.must('ci', `POST ${bed.updateOf('shop_a')}`, serviceOf('shop_a', { Mode: { Replicated: { Replicas: 3 } } }));
+    await bed.must(
+      'ci',
+      `POST ${bed.updateOf('shop_a')}`,
+      serviceOf('shop_a', { Mode: { Replicated: { Replicas: 3 } } }),
+    );
     await refused(`POST ${bed.updateOf('shop_a')}`, serviceOf('shop_a', { Labels: inStack('db') }));
     await refused(`POST ${bed.updateOf('shop_a')}`, { ...serviceOf('shop_a'), Labels: {} });
   });
@@ -62,7 +66,10 @@ describe('services', () => {
     const Options = { type: 'none', o: 'bind', device: '/etc' };
     const plain = { Type: 'volume', Source: 'shop_etc', Target: '/mnt' };
     const Mounts = [{ ...plain, VolumeOptions: { DriverConfig: { Name: 'local', Options } } }];
-    const closed = serviceOf('shop_c', { Container: { Mounts }, Task: { Networks: [{ Target: 'db_back' }] } });
+    const closed = serviceOf('shop_c', {
+      Container: { Mounts },
+      Task: { Networks: [{ Target: 'db_back' }] },
+    });
     await bed.must(ROOT, 'POST /services/create', closed);
     const guest = serviceOf('shop_d', {
       Container: { Mounts: [plain], Labels: { 'skein.network-of': 'service:shop_c' } },
@@ -94,7 +101,11 @@ describe('secrets, configs and networks', () => {
   });
 
   it('removes only its own network', async () => {
-    await bed.must(ROOT, 'POST /networks/create', { Name: 'db_idle', Driver: 'overlay', Labels: inStack('db') });
+    await bed.must(ROOT, 'POST /networks/create', {
+      Name: 'db_idle',
+      Driver: 'overlay',
+      Labels: inStack('db'),
+    });
     await refused('DELETE /networks/db_idle');
     await bed.must('ci', 'DELETE /networks/shop_back');
   });
@@ -115,7 +126,11 @@ describe('rollouts', () => {
 
   it('refuses a whole plan for any part of it', async () => {
     await bed.must(ROOT, 'POST /services/create', serviceOf('shop_closed', BOUND));
-    const source = await bed.must('ci', 'POST /secrets/create', { Name: 'shop_next', Labels: inStack('shop'), Data: DATA });
+    const source = await bed.must('ci', 'POST /secrets/create', {
+      Name: 'shop_next',
+      Labels: inStack('shop'),
+      Data: DATA,
+    });
     const closed = bed.idOf('service', 'shop_closed');
     for (const wish of [
       { Services: [create(serviceOf('shop_fine')), create(serviceOf('shop_bound', BOUND))] },
@@ -127,11 +142,19 @@ describe('rollouts', () => {
       { DisplacedNetworks: [bed.idOf('network', 'db_front')] },
       { PrunedNetworks: [bed.idOf('network', 'db_front')] },
       { Watched: [{ Name: 'db_main' }] },
-      { Data: [{ Kind: 'secret', ID: bed.idOf('secret', 'db_back'), SourceID: source.id, Labels: inStack('shop') }] },
+      {
+        Data: [
+          { Kind: 'secret', ID: bed.idOf('secret', 'db_back'), SourceID: source.id, Labels: inStack('shop') },
+        ],
+      },
     ]) {
       await refused('POST /skein/stacks/shop/rollouts', rollout(wish));
     }
-    const byName = await bed.ask('ci', 'POST /skein/stacks/shop/rollouts', rollout({ PrunedNetworks: ['db_front'] }));
+    const byName = await bed.ask(
+      'ci',
+      'POST /skein/stacks/shop/rollouts',
+      rollout({ PrunedNetworks: ['db_front'] }),
+    );
     expect(byName.status).toBe(404);
   });
 
@@ -154,9 +177,19 @@ describe('data and domains', () => {
     bed.store.update((tx) => {
       const other = node({ id: 'h2' });
       const engine = { version: '1.2.0', labels: {}, plugins: FEATURE_PLUGINS };
-      tx.create('node', { ...other, ...(other.description && { description: { ...other.description, engine } }) });
+      tx.create('node', {
+        ...other,
+        ...(other.description && { description: { ...other.description, engine } }),
+      });
       for (const name of [...NAMES, 'shop_data', 'shop_cache']) {
-        putCopy(tx, name, { nodeId: SELF, hostname: 'h1', state: 'home', storage: 'local', writers: [], apart: [] });
+        putCopy(tx, name, {
+          nodeId: SELF,
+          hostname: 'h1',
+          state: 'home',
+          storage: 'local',
+          writers: [],
+          apart: [],
+        });
       }
     }),
   );
@@ -208,7 +241,10 @@ describe('skein stack deploy', () => {
     };
     const file = {
       services,
-      networks: { front: { external: true, name: 'db_front' }, lan: { ipam: { config: [{ subnet: '192.168.7.0/25' }] } } },
+      networks: {
+        front: { external: true, name: 'db_front' },
+        lan: { ipam: { config: [{ subnet: '192.168.7.0/25' }] } },
+      },
       secrets: { key: { external: true, name: 'db_back' } },
       configs: { page: { content: 'hello', name: 'page' } },
     };

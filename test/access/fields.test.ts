@@ -20,42 +20,77 @@ const container = (Container: object): Parts => ({ Container });
 const labelled = (Labels: object) => container({ Labels });
 const mount = (one: object) => container({ Mounts: [{ Target: '/mnt', ...one }] });
 const bind = (Source: string, more: object = {}) => mount({ Type: 'bind', Source, ...more });
-const volume = (Source: string, VolumeOptions: object = {}) => mount({ Type: 'volume', Source, VolumeOptions });
+const volume = (Source: string, VolumeOptions: object = {}) =>
+  mount({ Type: 'volume', Source, VolumeOptions });
 const mounted = (Options: object) => volume('shop_data', { DriverConfig: { Name: 'local', Options } });
-const network = (Target: string, Aliases: readonly string[] = []): Parts => ({ Task: { Networks: [{ Target, Aliases }] } });
+const network = (Target: string, Aliases: readonly string[] = []): Parts => ({
+  Task: { Networks: [{ Target, Aliases }] },
+});
 const port = (one: object): Parts => ({ EndpointSpec: { Ports: [{ TargetPort: 80, ...one }] } });
 const log = (Name: string, Options: object = {}): Parts => ({ Task: { LogDriver: { Name, Options } } });
-const domain = (hosts: string, rules: object = {}): Parts => ({ Labels: { 'skein.domain': hosts, ...rules } });
+const domain = (hosts: string, rules: object = {}): Parts => ({
+  Labels: { 'skein.domain': hosts, ...rules },
+});
 
 /** What the role asks for, and the allowances that it is told to ask for. */
 const SERVICES: Readonly<Record<string, readonly [Parts, readonly string[]]>> = {
   'a bind': [bind('/srv/shop/'), ['bind=/srv/shop']],
   'a read-only bind': [bind('/var/log', { ReadOnly: true }), ['bind-ro=/var/log']],
-  'a read-only bind with writable mounts below': [bind('/mnt', { ReadOnly: true, BindOptions: { ReadOnlyNonRecursive: true } }), ['bind=/mnt']],
+  'a read-only bind with writable mounts below': [
+    bind('/mnt', { ReadOnly: true, BindOptions: { ReadOnlyNonRecursive: true } }),
+    ['bind=/mnt'],
+  ],
   'a writable time zone': [bind('/etc/localtime'), ['bind=/etc/localtime']],
   'the socket': [bind('/var/run/docker.sock'), ['bind=/var/run/docker.sock']],
-  'a bind for each replica': [bind('/srv/{{.Service.Name}}/{{.Task.Slot}}'), ['bind=/srv/shop_web/{{.Task.Slot}}']],
+  'a bind for each replica': [
+    bind('/srv/{{.Service.Name}}/{{.Task.Slot}}'),
+    ['bind=/srv/shop_web/{{.Task.Slot}}'],
+  ],
   'a bind with ..': [bind('/srv/shop/../../etc'), NEVER],
   'a bind that looks like a pattern': [bind('/srv/*'), NEVER],
   'a bind from a label': [bind('/srv/{{index .Service.Labels "a"}}'), NEVER],
   'a volume that binds': [mounted({ type: 'none', o: 'bind', device: '/etc' }), ['bind=/etc']],
   'a volume on a disk': [mounted({ type: 'ext4', device: '/dev/sda1' }), ['filesystem=ext4']],
-  'a volume that overlays the host': [mounted({ type: 'overlay', device: 'overlay', o: 'lowerdir=/etc:/root' }), ['filesystem=overlay']],
+  'a volume that overlays the host': [
+    mounted({ type: 'overlay', device: 'overlay', o: 'lowerdir=/etc:/root' }),
+    ['filesystem=overlay'],
+  ],
   'a share': [mounted({ type: 'nfs', o: 'addr=192.0.2.5', device: ':/shop' }), ['share=192.0.2.5:/shop']],
-  'a share with two servers': [mounted({ type: 'nfs', o: 'addr=192.0.2.5,addr=192.0.2.6', device: ':/shop' }), ['filesystem=nfs']],
-  'volume options from a label': [mounted({ type: 'tmpfs', device: '/etc', o: '{{.Service.Labels.a}}' }), NEVER],
+  'a share with two servers': [
+    mounted({ type: 'nfs', o: 'addr=192.0.2.5,addr=192.0.2.6', device: ':/shop' }),
+    ['filesystem=nfs'],
+  ],
+  'volume options from a label': [
+    mounted({ type: 'tmpfs', device: '/etc', o: '{{.Service.Labels.a}}' }),
+    NEVER,
+  ],
   "another's volume": [volume('db_data'), ['volume=db_data']],
   'a volume of no stack': [volume('data'), ['volume=data']],
   'a volume of a stack with a longer name': [volume('shop_eu_data'), ['volume=shop_eu_data']],
   'a volume from a label': [volume('shop_{{.Service.Labels.a}}'), NEVER],
   "a volume with another's label": [volume('shop_data', { Labels: inStack('db') }), NEVER],
   'an unknown label of a volume': [volume('shop_data', { Labels: { 'skein.new': '1' } }), NEVER],
-  'privileges': [labelled({ 'skein.privileged': 'true' }), ['privileged']],
-  'a privileged hook': [labelled({ 'skein.pre-stop': '[{"command":["ls"],"privileged":true}]' }), ['privileged']],
+  privileges: [labelled({ 'skein.privileged': 'true' }), ['privileged']],
+  'a privileged hook': [
+    labelled({ 'skein.pre-stop': '[{"command":["ls"],"privileged":true}]' }),
+    ['privileged'],
+  ],
   "the host's processes": [labelled({ 'skein.pid': 'host' }), ['host-pid']],
   "the host's shared memory": [labelled({ 'skein.ipc': 'host' }), ['host-ipc']],
-  devices: [labelled({ 'skein.devices': '/dev/sda:/dev/x,nvidia.com/gpu=all' }), ['device=/dev/sda', 'device=nvidia.com/gpu=all']],
-  'a generic resource': [{ Task: { Resources: { Reservations: { GenericResources: [{ DiscreteResourceSpec: { Kind: 'gpu', Value: 1 } }] } } } }, ['resource=gpu']],
+  devices: [
+    labelled({ 'skein.devices': '/dev/sda:/dev/x,nvidia.com/gpu=all' }),
+    ['device=/dev/sda', 'device=nvidia.com/gpu=all'],
+  ],
+  'a generic resource': [
+    {
+      Task: {
+        Resources: {
+          Reservations: { GenericResources: [{ DiscreteResourceSpec: { Kind: 'gpu', Value: 1 } }] },
+        },
+      },
+    },
+    ['resource=gpu'],
+  ],
   capabilities: [container({ CapabilityAdd: ['CAP_CHOWN', 'CAP_SYS_ADMIN'] }), ['capability=SYS_ADMIN']],
   'all capabilities': [container({ CapabilityAdd: ['ALL'] }), ['capability=ALL']],
   'no seccomp': [container({ Privileges: { Seccomp: { Mode: 'unconfined' } } }), ['unconfined=seccomp']],
@@ -74,16 +109,40 @@ const SERVICES: Readonly<Record<string, readonly [Parts, readonly string[]]>> = 
   "the node's bridge": [network('bridge'), ['network=bridge']],
   "another's network": [network('db_front', ['web']), ['network=db_front']],
   "the name of a neighbour's database": [network('db_front', ['STORE']), ['alias=store', 'network=db_front']],
-  'the name of a public host': [network('db_front', ['api.example.org']), ['alias=api.example.org', 'network=db_front']],
-  "a neighbour's name as hostname": [{ ...network('db_front'), Container: { Hostname: 'store' } }, ['alias=store', 'network=db_front']],
-  "the network of another's service": [{ ...network('none'), ...labelled({ 'skein.network-of': 'service:db_main' }) }, ['service=db_main']],
-  "the network of another's container": [{ ...network('none'), ...labelled({ 'skein.network-of': 'container:adminer' }) }, ['service=adminer']],
+  'the name of a public host': [
+    network('db_front', ['api.example.org']),
+    ['alias=api.example.org', 'network=db_front'],
+  ],
+  "a neighbour's name as hostname": [
+    { ...network('db_front'), Container: { Hostname: 'store' } },
+    ['alias=store', 'network=db_front'],
+  ],
+  "the network of another's service": [
+    { ...network('none'), ...labelled({ 'skein.network-of': 'service:db_main' }) },
+    ['service=db_main'],
+  ],
+  "the network of another's container": [
+    { ...network('none'), ...labelled({ 'skein.network-of': 'container:adminer' }) },
+    ['service=adminer'],
+  ],
   "another's container name": [{ Labels: { 'skein.container-name': 'adminer' } }, ['alias=adminer']],
-  "a wait for another's service": [{ Labels: { 'skein.depends-on': 'db_main:started' } }, ['service=db_main']],
+  "a wait for another's service": [
+    { Labels: { 'skein.depends-on': 'db_main:started' } },
+    ['service=db_main'],
+  ],
   "another's data group": [{ Labels: { 'skein.data-group': 'db_main' } }, ['service=db_main']],
-  "a one-off copy of another's service": [{ Labels: { 'skein.one-off': 'db_main' }, Mode: { ReplicatedJob: { TotalCompletions: 1 } } }, NEVER],
-  "another's secret": [container({ Secrets: [{ SecretID: 'unknown', SecretName: 'db_back', File: FILE }] }), ['secret=db_back']],
-  "another's config": [container({ Configs: [{ ConfigID: 'unknown', ConfigName: 'db_back', File: FILE }] }), ['config=db_back']],
+  "a one-off copy of another's service": [
+    { Labels: { 'skein.one-off': 'db_main' }, Mode: { ReplicatedJob: { TotalCompletions: 1 } } },
+    NEVER,
+  ],
+  "another's secret": [
+    container({ Secrets: [{ SecretID: 'unknown', SecretName: 'db_back', File: FILE }] }),
+    ['secret=db_back'],
+  ],
+  "another's config": [
+    container({ Configs: [{ ConfigID: 'unknown', ConfigName: 'db_back', File: FILE }] }),
+    ['config=db_back'],
+  ],
   'a low port': [port({ PublishedPort: 22 }), ['port=22']],
   'a low UDP port': [port({ PublishedPort: 53, Protocol: 'udp', PublishMode: 'host' }), ['port=53/udp']],
   "the API's port": [port({ PublishedPort: 2376 }), ['port=2376']],
@@ -91,7 +150,10 @@ const SERVICES: Readonly<Record<string, readonly [Parts, readonly string[]]>> = 
   "a path of another's domain": [domain('db.example.com/login:80'), ['domain=db.example.com']],
   "a host below another's wildcard": [domain('a.apps.example.com:80'), ['domain=a.apps.example.com']],
   "a wildcard over another's host": [domain('*.example.com:80'), ['domain=*.example.com']],
-  "a redirect from below another's wildcard": [domain('shop.test:80', { 'skein.domain.redirect-from': 'a.apps.example.com' }), ['domain=a.apps.example.com']],
+  "a redirect from below another's wildcard": [
+    domain('shop.test:80', { 'skein.domain.redirect-from': 'a.apps.example.com' }),
+    ['domain=a.apps.example.com'],
+  ],
   "another's logins": [domain('shop.test:80', { 'skein.domain.login': 'db_back' }), ['secret=db_back']],
   "another's page": [domain('shop.test:80', { 'skein.domain.page': 'db_back' }), ['config=db_back']],
 };
@@ -112,7 +174,10 @@ const HARMLESS: Readonly<Record<string, Parts>> = {
 
 const NETWORKS: Readonly<Record<string, readonly [object, readonly string[]]>> = {
   'a name outside the stack': [{ Name: 'proxy' }, ['network=proxy']],
-  macvlan: [{ Driver: 'macvlan', Scope: 'swarm', Options: { parent: 'eth0' } }, ['network-driver=macvlan', 'network-option=parent']],
+  macvlan: [
+    { Driver: 'macvlan', Scope: 'swarm', Options: { parent: 'eth0' } },
+    ['network-driver=macvlan', 'network-option=parent'],
+  ],
   'a bridge on each node': [{ Driver: 'bridge', Scope: 'swarm' }, ['network-driver=bridge']],
   'a bridge on one node': [{ Driver: 'bridge', Scope: 'local', Labels: {} }, NEVER],
   'a chosen VXLAN': [
@@ -164,7 +229,9 @@ describe('a service', () => {
   });
 
   it("cannot hide another's network behind the beginning of its id", () =>
-    prove('services', serviceOf('shop_web', network(bed.idOf('network', 'db_front').slice(0, 9))), ['network=db_front']));
+    prove('services', serviceOf('shop_web', network(bed.idOf('network', 'db_front').slice(0, 9))), [
+      'network=db_front',
+    ]));
 
   it.for(['web', 'db_web', 'shop_eu_new'])('cannot have the name %s', (name) =>
     prove('services', serviceOf(name, { Labels: inStack('shop') }), NEVER),
@@ -215,13 +282,20 @@ describe('a secret', () => {
 });
 
 describe('an allowed bind', () => {
-  const status = async (parts: Parts) => (await bed.ask('ci', 'POST /skein/dry-run/services/create', serviceOf('shop_web', parts))).status;
+  const status = async (parts: Parts) =>
+    (await bed.ask('ci', 'POST /skein/dry-run/services/create', serviceOf('shop_web', parts))).status;
   const readOnly = (path: string) => bind(path, { ReadOnly: true });
 
   it('covers nothing in which a container could have put a link', async () => {
     await bed.run('access', 'allow', 'shop', 'bind=/srv/shop', 'bind=/data/*', 'bind-ro=/srv');
     const allowed = [bind('/srv/shop'), bind('/data/db'), readOnly('/data/db'), readOnly('/srv/other/logs')];
-    const refused = [bind('/srv/shop/link'), readOnly('/srv/shop/link'), bind('/srv/shopping'), bind('/data'), bind('/data/db/link')];
+    const refused = [
+      bind('/srv/shop/link'),
+      readOnly('/srv/shop/link'),
+      bind('/srv/shopping'),
+      bind('/data'),
+      bind('/data/db/link'),
+    ];
     expect(await Promise.all(allowed.map(status))).toEqual(allowed.map(() => 200));
     expect(await Promise.all(refused.map(status))).toEqual(refused.map(() => 403));
     const nested = await bed.run('access', 'allow', 'db', 'bind=/srv/shop/db');
@@ -237,11 +311,21 @@ describe('skein access allow', () => {
     [['shop', 'privileged=false'], 'privileged takes no value'],
     [['s*p', 'privileged'], 'invalid stack'],
   ] as const)('refuses %j', async ([words, text]) => {
-    expect(await bed.run('access', 'allow', ...words)).toMatchObject({ code: 1, stderr: expect.stringContaining(text) });
+    expect(await bed.run('access', 'allow', ...words)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(text),
+    });
   });
 
   it('warns of what amounts to root, and of nothing else', async () => {
-    const { stderr } = await bed.run('access', 'allow', 'shop', 'bind=/srv/shop', 'bind-ro=/run/skein', 'port=25');
+    const { stderr } = await bed.run(
+      'access',
+      'allow',
+      'shop',
+      'bind=/srv/shop',
+      'bind-ro=/run/skein',
+      'port=25',
+    );
     expect(stderr).toBe(
       'WARNING: with bind-ro=/run/skein, whoever deploys shop can become root on the hosts, and so an admin\n',
     );

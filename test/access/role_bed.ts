@@ -67,7 +67,9 @@ export async function roleBed() {
   };
   const run = (...words: readonly string[]): Promise<Ran> => skein(words, { host: `unix://${socket}` });
   const untilDaemonKnows = () =>
-    expect.poll(() => bed.backend.accessBook.allowances).toEqual(allowancesAmong(bed.store.view.all('access')));
+    expect
+      .poll(() => bed.backend.accessBook.allowances)
+      .toEqual(allowancesAmong(bed.store.view.all('access')));
 
   await must(ROOT, 'POST /networks/create', { Name: 'ingress', Driver: 'overlay', Ingress: true });
   for (const [Name, stack] of [
@@ -96,9 +98,11 @@ export async function roleBed() {
     ask,
     must,
     run,
-    idOf: (table: 'service' | 'network' | 'secret' | 'config', name: string) => bed.store.view.byName(table, name)[0]?.id ?? '',
+    idOf: (table: 'service' | 'network' | 'secret' | 'config', name: string) =>
+      bed.store.view.byName(table, name)[0]?.id ?? '',
     /** The path at which the service is updated now. */
-    updateOf: (name: string) => `/services/${name}/update?version=${bed.store.view.byName('service', name)[0]?.meta.version}`,
+    updateOf: (name: string) =>
+      `/services/${name}/update?version=${bed.store.view.byName('service', name)[0]?.meta.version}`,
     /** Runs the commands that a refusal advises. @returns the things that they name */
     async followAdvice(refusal: string): Promise<readonly string[]> {
       const things: string[] = [];

@@ -251,7 +251,14 @@ it('nothing is stored while a manager lacks operations', async () => {
 });
 
 it("the role deploy restores only its stack's volumes, and cancels only its own backup", async () => {
-  const spec = { name: 'ci', role: 'deploy', stacks: ['shop'], sshKeys: [], endsAt: 0, createdBy: '' } as const;
+  const spec = {
+    name: 'ci',
+    role: 'deploy',
+    stacks: ['shop'],
+    sshKeys: [],
+    endsAt: 0,
+    createdBy: '',
+  } as const;
   await loops.store.update((tx) => tx.create('access', { id: 'ci', meta: NO_META, kind: 'grant', spec }));
   const context = { ...CONTEXT, peer: { kind: 'local', grantId: 'ci' } } as const;
   const ask = (wish: BeginRequest['wish']) => manager.begin({ wish, author: 'ci' }, context);
