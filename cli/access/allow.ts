@@ -15,7 +15,7 @@ export const command = defineCommand({
   args: { min: 2 },
   run: ({ api, stdout, stderr }, { args: [stack = '', ...things] }) =>
     forEach(things, async (thing) => {
-      const query = { ...allowanceOf(stack, thing) };
+      const query = allowanceOf(stack, thing);
       const { Warnings } = await api.post<WarningsJson>('/skein/access/allowances', { query });
       stdout.write(`${thing}\n`);
       stderr.write(Warnings.map((warning) => `WARNING: ${warning}\n`).join(''));

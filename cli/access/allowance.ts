@@ -1,7 +1,7 @@
 // Reads the arguments `STACK KIND[=VALUE]…` of `access allow` and `access disallow`.
-import type { Allowance } from '../../shared/model/access.ts';
 
-export function allowanceOf(stack: string, text: string): Allowance {
+/** As the query of /skein/access/allowances. */
+export function allowanceOf(stack: string, text: string): Readonly<Record<string, string>> {
   const [kind = '', value = ''] = text.split(/=(.*)/s);
   return { stack, kind, value };
 }

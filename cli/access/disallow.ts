@@ -13,7 +13,7 @@ export const command = defineCommand({
   args: { min: 2 },
   run: ({ api, stdout }, { args: [stack = '', ...things] }) =>
     forEach(things, async (thing) => {
-      await api.delete('/skein/access/allowances', { query: { ...allowanceOf(stack, thing) } });
+      await api.delete('/skein/access/allowances', { query: allowanceOf(stack, thing) });
       stdout.write(`${thing}\n`);
     }),
 });

@@ -155,6 +155,10 @@ const SERVICES: Readonly<Record<string, readonly [Parts, readonly string[]]>> = 
     ['domain=a.apps.example.com'],
   ],
   "another's logins": [domain('shop.test:80', { 'skein.domain.login': 'db_back' }), ['secret=db_back']],
+  'the logins of a stack with a longer name': [
+    domain('shop.test:80', { 'skein.domain.login': 'eu_users' }),
+    ['secret=shop_eu_users'],
+  ],
   "another's page": [domain('shop.test:80', { 'skein.domain.page': 'db_back' }), ['config=db_back']],
 };
 
@@ -166,7 +170,7 @@ const HARMLESS: Readonly<Record<string, Parts>> = {
   'its own network, under any name': network('shop_back', ['store', 'api.example.org']),
   'its own secret': container({ Secrets: [{ SecretID: 'unknown', SecretName: 'shop_back', File: FILE }] }),
   'a high port': port({ PublishedPort: 8080 }),
-  'a free domain with a login': domain('shop.example.com:80', { 'skein.domain.login': 'shop_back' }),
+  'a free domain with a login': domain('shop.example.com:80', { 'skein.domain.login': 'back' }),
   'rotated logs': log('json-file', { 'max-size': '1m' }),
   'its own sysctls': container({ Sysctls: { 'net.core.somaxconn': '1024' }, OomScoreAdj: 500 }),
   'a hook': labelled({ 'skein.post-start': '[{"command":["ls"],"user":"root"}]' }),

@@ -76,6 +76,7 @@ export async function roleBed() {
     ['db_back', 'db'],
     ['db_front', 'db'],
     ['shop_back', 'shop'],
+    ['shop_eu_users', 'shop_eu'],
   ] as const) {
     const Labels = inStack(stack);
     await must(ROOT, 'POST /networks/create', { Name, Labels, Driver: 'overlay' });

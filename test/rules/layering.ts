@@ -100,7 +100,14 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
   'manager/stacks': ['shared', 'manager/store'],
   'manager/rollouts': ['shared', 'manager/control', 'manager/operations', 'manager/stacks', 'manager/store'],
-  'manager/access': ['shared', 'manager/control/errors.ts', 'manager/raft/api.ts', 'manager/store'],
+  'manager/access': [
+    'shared',
+    'manager/certificates/bundle.ts',
+    'manager/control/errors.ts',
+    'manager/control/reference.ts',
+    'manager/raft/api.ts',
+    'manager/store',
+  ],
   'manager/allocator': ['shared', 'manager/store'],
   'manager/scheduler': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
   'manager/orchestrator': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
@@ -119,6 +126,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/autoscaler': ['shared', 'manager/store'],
   'manager/control': [
     'shared',
+    'manager/access/guarded_transaction.ts',
+    'manager/access/warden.ts',
     'manager/certificates',
     ...DATA_RULES,
     'manager/operations',
@@ -144,6 +153,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
   'manager/backup': [
     'shared',
+    'manager/access/warden.ts',
     'manager/alerts/records.ts',
     'manager/channels',
     'manager/control',

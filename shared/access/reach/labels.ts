@@ -22,13 +22,13 @@ import { providerOf } from '../../container/network_provider.ts';
 import { DEPENDS_ON_LABEL, STACK_LABEL } from '../../model/dependency.ts';
 import { REBALANCE_LABEL } from '../../model/move.ts';
 import { CANARY_LABEL, DEADLINE_LABEL } from '../../model/rollout.ts';
-import type { DataKind } from '../../model/secret.ts';
 import { cleanTarget } from '../../mount_target.ts';
 import { DATA_LABELS } from './mounts.ts';
 import { attachmentReach } from './networks.ts';
 import {
   allHarmless,
   byLabels,
+  judgedAbove,
   namesOwnStack,
   objectReach,
   type Reach,
@@ -42,8 +42,8 @@ const OF_BOTH = {
   [STACK_LABEL]: namesOwnStack,
   // The manager compares the hosts with those of other stacks.
   ...allHarmless(DOMAIN_LABEL, ruleLabel('redirect-from')),
-  [ruleLabel('login')]: namedData('secret'),
-  [ruleLabel('page')]: namedData('config'),
+  [ruleLabel('login')]: judgedAbove,
+  [ruleLabel('page')]: judgedAbove,
   ...allHarmless(ruleLabel('allow'), ruleLabel('strip-prefix'), ruleLabel('sticky'), ruleLabel('log')),
   ...allHarmless(ruleLabel('plain-http'), ruleLabel('protocol'), HEADER_PREFIX),
   ...allHarmless('skein.log-keep', 'skein.log-keep-size'),
@@ -88,14 +88,6 @@ export const containerLabelsReach = byLabels({
   [PRE_STOP_LABEL]: hooksReach,
   [NETWORK_OF_LABEL]: providerReach,
 });
-
-function namedData(kind: DataKind): Rule<string> {
-  return (text, scope) => {
-    const name = text.trim();
-    // The manager refuses what is no name, and never quotes it, because people write a password there.
-    return !/^[\w.-]+$/.test(name) ? [] : objectReach(kind, name, scope.surroundings.data(kind, name), scope);
-  };
-}
 
 function switches(off: string, reach: Reach): Rule<string> {
   return (value) => (value === '' || value === off ? [] : [reach]);

@@ -10,6 +10,7 @@ import type {
   Privileges,
   SecretReference,
 } from '../../model/container.ts';
+import { ruleDataNames } from '../../model/networks/domains.ts';
 import type { EndpointSpec, PortConfig } from '../../model/networks/endpoint.ts';
 import type { GenericResource, ResourceRequirements, ResourceSet } from '../../model/placement/resources.ts';
 import type { DataKind } from '../../model/secret.ts';
@@ -17,7 +18,16 @@ import type { ServiceSpec, TaskSpec } from '../../model/service.ts';
 import { containerLabelsReach, serviceLabelsReach } from './labels.ts';
 import { mountReach, pathReach } from './mounts.ts';
 import { attachmentReach } from './networks.ts';
-import { byFields, each, harmless, judgedAbove, objectReach, type Reach, type Scope } from './reach.ts';
+import {
+  byFields,
+  each,
+  harmless,
+  judgedAbove,
+  objectReach,
+  type Reach,
+  type Rule,
+  type Scope,
+} from './reach.ts';
 
 /** Lower ports are those of the host's own servers. */
 const FIRST_FREE_PORT = 1_024;
@@ -109,7 +119,7 @@ const portFieldsReach = byFields<PortConfig>({
   mode: harmless,
 });
 
-export const serviceReach = byFields<ServiceSpec>({
+const fieldsReach = byFields<ServiceSpec>({
   name: judgedAbove,
   labels: serviceLabelsReach,
   task: taskReach,
@@ -124,6 +134,21 @@ export const serviceReach = byFields<ServiceSpec>({
     ]),
   }),
 });
+
+export const serviceReach: Rule<ServiceSpec> = (spec, scope) => [
+  ...fieldsReach(spec, scope),
+  ...ruleDataReach('secret', spec, scope),
+  ...ruleDataReach('config', spec, scope),
+];
+
+/** The secret of a login, or the config of a page. Each candidate counts, because the first may be removed. */
+function ruleDataReach(kind: DataKind, spec: ServiceSpec, scope: Scope): readonly Reach[] {
+  const names = ruleDataNames(spec, kind);
+  const existing = names.filter((name) => scope.surroundings.data(kind, name) !== undefined);
+  return (existing.length > 0 ? existing : names.slice(0, 1)).flatMap((name) =>
+    dataReach(kind, name, name, scope),
+  );
+}
 
 function isReserved(port: number): boolean {
   return port !== 0 && (port < FIRST_FREE_PORT || SKEIN_PORTS.includes(port));
