@@ -10,7 +10,7 @@ import {
   pageRule,
   TAKE_ODD_ANSWERS,
 } from './rules/answers.ts';
-import { EDGE, NOBODY, ROUTER_ENTRANCE, ROUTER_EXIT } from './rules/edge.ts';
+import { EDGE, KEEP_GRPC_END, NOBODY, ROUTER_ENTRANCE, ROUTER_EXIT } from './rules/edge.ts';
 import { FIND_CLIENT, TELL_REPLICA } from './rules/front.ts';
 import { GUARDS } from './rules/guards.ts';
 import { CHECK_TARGET, FIND_ROUTE, STRIP_PREFIX } from './rules/routing.ts';
@@ -103,6 +103,7 @@ const ROUTER = `frontend router
   ${TELL_REPLICA}
   ${STRIP_PREFIX}
   ${DROP_ODD_HEADERS}
+  ${KEEP_GRPC_END}
   ${STICKY}
   ${OWN_PAGE}
   ${ROUTER_EXIT}`;

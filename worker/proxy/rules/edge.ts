@@ -19,7 +19,9 @@ export const TOKEN = String.raw`\w!\x23-\x27*+.^\x60|~-`;
 const HAND_OVER = String.raw`option accept-invalid-http-request
   ${LOG_EDGE}
   http-request deny deny_status 400 if { req.hdr_names(:) -m reg '[^:${TOKEN}]' } || { req.hdrs -m reg '\x00' }
-  use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
+  .if version_atleast(3.0)
+    use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
+  .endif
   default_backend newest_router`;
 
 const TLS = `ssl crt ${FILE.fallbackCertificate} crt-list ${FILE.certificates}`;
@@ -55,7 +57,7 @@ backend newest_router
   http-reuse never
   server router unix@/${ROUTER_SOCKET} send-proxy-v2
 
-# gRPC needs trailers, and streams in both directions.
+# For gRPC. Version 2.6 never answers 502 to HTTP/2 here, so its calls go to the router by HTTP/1.1.
 backend newest_router_h2
   ${LEAVE_TO_ROUTER}
   http-reuse never
@@ -67,6 +69,10 @@ export const ROUTER_ENTRANCE = `bind unix@${FILE.jail}/${ROUTER_SOCKET} accept-p
   option accept-invalid-http-request
   # After a reload the old worker takes no changes, so its rules are stale.
   http-request allow if { stopping }`;
+
+/** An answer of gRPC may end with its headers. By HTTP/1.1, only a length of 0 keeps that form. */
+export const KEEP_GRPC_END =
+  'http-response set-header content-length 0 if { bc_http_major 2 } !{ fc_http_major 2 } { res.fhdr(grpc-status) -m found }';
 
 export const ROUTER_EXIT = `use_backend %[var(txn.backend)] if { var(txn.backend) -m found }
   use_backend newest_router_h2 if { fc_http_major 2 }

@@ -34,6 +34,10 @@ function grpcReplica(rig: Rig): ProxyReplica {
   const chat = (call: grpc.ServerDuplexStream<string, string>) => {
     const trailers = new grpc.Metadata();
     call.on('data', (text: string) => {
+      if (text.startsWith('!')) {
+        call.emit('error', { code: grpc.status.ABORTED });
+        return;
+      }
       trailers.set('last', text.slice(0, 10));
       call.write(text);
     });
@@ -88,7 +92,7 @@ function chat(client: grpc.Client) {
     call.resume().end();
     return status;
   };
-  return { say, end };
+  return { say, end, status, stream: call };
 }
 
 describe.each(ALL_PROGRAMS)('%s', (program) => {
@@ -109,6 +113,16 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     const { code, metadata } = await call.end();
     expect([code, metadata.get('last')]).toEqual([grpc.status.OK, ['xxxxxxxxxx']]);
     expect((await chat(client).end()).code).toBe(grpc.status.NOT_FOUND);
+
+    for (const greetings of [[], ['hello']]) {
+      for (let round = 0; round < 10; round += 1) {
+        const refused = chat(client);
+        await Promise.all(greetings.map(refused.say));
+        refused.stream.resume().write('!');
+        refused.stream.write('x'.repeat(round * 50_000));
+        expect.soft((await refused.status).code, `${greetings} ${round}`).toBe(grpc.status.ABORTED);
+      }
+    }
 
     const other = rig.tls({ servername: 'other.w.test', protocols: ['h2', 'http/1.1'] });
     await once(other, 'secureConnect');
@@ -145,11 +159,13 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
           stream.on('error', () => undefined).on('close', () => resolve(`reset ${stream.rstCode}`));
           stream.resume().end(Buffer.alloc(bytes));
         });
+      // Version 2.6 refuses a request that is still on its way when the replica drops it.
+      const large = hasHttp2(program) ? 2e6 : 0;
       const ends = [];
       for (let round = 0; round < 10; round += 1) {
         for (const path of ['/reset', '/close']) {
           expect(await ask('/', 0)).toBe(200);
-          ends.push(await ask(path, round % 2 === 0 ? 10 : 2e6));
+          ends.push(await ask(path, round % 2 === 0 ? 0 : large));
         }
       }
       expect(ends).toEqual(Array(20).fill(502));
