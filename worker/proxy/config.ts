@@ -43,7 +43,7 @@ const SETTINGS = `  uid ${NOBODY}
   gid ${NOBODY}
   chroot ${FILE.jail}
   stats socket unix@${FILE.workerSocket} mode 600 level admin
-  fd-hard-limit 200000
+  fd-hard-limit 220000
   mworker-max-reloads 50
   # A closed port is known soon after a start.
   max-spread-checks 500ms

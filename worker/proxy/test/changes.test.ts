@@ -76,6 +76,25 @@ describe.each(PROGRAMS)('%s', (program) => {
     },
   );
 
+  test('a request in flight outlasts the move of its route, and its removal', async () => {
+    const rig = new Rig(program);
+    const replicas = [rig.replica('old'), rig.replica('next')];
+    const answers = [];
+    for (const replica of replicas) {
+      await rig.apply([route('a.test', replica.taskId, replica)]);
+      answers.push(rig.who('a.test/hold'));
+      await expect.poll(() => replica.held.length).toBe(1);
+    }
+    await rig.apply([route('b.test', 'other')], { certificates: [] });
+    expect(await rig.who('a.test')).toBe(404);
+    for (const { taskId, held } of replicas) {
+      await expect(rig.driver.idle(taskId, AbortSignal.timeout(150))).rejects.toThrow('timeout');
+      held[0]?.end('end');
+      await rig.driver.idle(taskId, patiently());
+    }
+    expect(await Promise.all(answers)).toEqual(['data: 1\n\nend', 'data: 1\n\nend']);
+  });
+
   test('no POST fails while replicas and certificates are replaced, and HAProxy reloads', async ({
     signal,
   }) => {

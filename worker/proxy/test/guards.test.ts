@@ -1,7 +1,7 @@
 // Logins and allow lists in the real HAProxy: who passes, by which spellings, and while things change.
 import { describe, expect, it, vi } from 'vitest';
 import { CommandSocket } from '../command_socket.ts';
-import { ALL_PROGRAMS, basic, canRun, loginDigest, manyRoutes, Rig, route, ruled } from './rig.ts';
+import { ALL_PROGRAMS, basic, canRun, hasHttp2, loginDigest, manyRoutes, Rig, route, ruled } from './rig.ts';
 
 const ANNA = 'anna:sé:cret';
 const CHALLENGE = '/.well-known/acme-challenge';
@@ -120,6 +120,15 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     for (const head of [...PATHS.map((path) => `GET ${path} HTTP/1.1\r\nHost: a.test`), ...HEADS]) {
       expect.soft([400, 401, 403, 404], head).toContain(await rig.status(head));
     }
+    const session = hasHttp2(program) ? rig.http2() : undefined;
+    for (const path of PATHS) {
+      // The second type takes another way to the router.
+      for (const type of ['text/plain', 'application/grpc']) {
+        const stream = session?.request({ ':path': path, 'content-type': type }).on('error', () => undefined);
+        await (stream && new Promise((resolve) => stream.resume().on('close', resolve)));
+      }
+    }
+    expect(session?.destroyed).not.toBe(true);
     expect(app.seen).toEqual([]);
 
     const served = [
@@ -174,6 +183,21 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     expect(spy.mock.calls.length).toBeGreaterThan(plans.length);
     expect([...app.seen, ...other.seen]).toEqual([]);
     expect(await rig.workerPid()).toBe(worker);
+  });
+
+  test('one more user or range costs one command, however many there are', async ({ onTestFinished }) => {
+    const rig = new Rig(program);
+    const routesOf = (count: number) => {
+      const numbers = Array.from({ length: count }, (_, at) => at);
+      const logins = numbers.map((at) => loginDigest('web', `user:${at}`));
+      const allowed = numbers.map((at) => `10.0.${at}.0/24`);
+      return [ruled(route('a.test', 'web'), { logins, allowed }), ...manyRoutes('more')];
+    };
+    await rig.apply(routesOf(200));
+    const spy = vi.spyOn(CommandSocket.prototype, 'order');
+    onTestFinished(() => spy.mockRestore());
+    await rig.apply(routesOf(201));
+    expect(spy.mock.calls.map(([command]) => command.split(' ')[2])).toEqual(['logins.map', 'allowed.map']);
   });
 
   test('a kept connection to an old worker meets the new guard', async () => {
