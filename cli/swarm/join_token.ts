@@ -1,7 +1,8 @@
 // skein swarm join-token: the secret with which hosts join, and its rotation.
+import { HIDDEN } from '../../shared/api/access.ts';
 import type { Info, Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
-import { UsageError } from '../errors.ts';
+import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
 import { joinInstructions, managerAddress } from './join_instructions.ts';
@@ -40,6 +41,9 @@ export const command = defineCommand({
     }
     const swarm = await api.get<Swarm>('/swarm');
     const token = role === 'worker' ? swarm.JoinTokens.Worker : swarm.JoinTokens.Manager;
+    if (token === HIDDEN) {
+      throw new CliError('a join token needs the role admin');
+    }
     if (flags.quiet) {
       stdout.write(`${token}\n`);
       return 0;

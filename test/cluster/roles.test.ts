@@ -107,6 +107,7 @@ describe('the roles', { timeout: 400_000 }, () => {
     expect(await ana('stack logs bank')).toContain('hello from bank');
     expect(await docker('service logs bank_db')).toContain('hello from bank');
     expect((await shop.attempt('--as ana exec bank_db.1 env')).stderr).toContain('needs the role deploy');
+    expect((await shop.attempt('--as ana swarm join-token worker')).stderr).toContain('needs the role admin');
   });
 
   test('deploy enters its own containers on another node, and no others', async () => {
