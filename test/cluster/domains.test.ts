@@ -1,31 +1,42 @@
 // Domains on three hosts with the real HAProxy: who answers, what stays apart, and that no request fails through changes.
 import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { DomainList } from '../../shared/api/domain_list.ts';
+import { chromiumAt } from './support/browser.ts';
 import { useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { abruptApplication, startDomainLoad } from './support/domain_load.ts';
+import { echoByGrpc, site, siteClient } from './support/domain_site.ts';
 import type { TaskJson } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { addressOf, clientAddress, type Host, lab, namespaceOf, taskNamespaceOf } from './support/lab.ts';
+import { addressOf, clientAddress, type Host, lab, namespaceOf, subnet, taskNamespaceOf } from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
 import { scaled, SECOND, service, withContainer } from './support/services.ts';
+import { compose } from './support/stack_bed.ts';
+import { StackFolder } from './support/stack_folder.ts';
 
 const long = process.env['SKEIN_LONG_TESTS'] === '1';
 const REQUESTS = long ? 100_000 : 1;
 const PROXY_ADDRESS = '169.254.255.1';
+const LOGIN = 'ann:sesame';
 
 const cluster = useCluster({ managers: 1, workers: 2 });
 const engine = cluster.on('h1');
-const labelled = (domain: string) => (spec: object) => ({ ...spec, Labels: { 'skein.domain': domain } });
+const labelsOf = (domain: string, rules: Readonly<Record<string, string>> = {}) => ({
+  'skein.domain': domain,
+  ...Object.fromEntries(Object.entries(rules).map(([name, value]) => [`skein.domain.${name}`, value])),
+});
+const labelled = (domain: string) => (spec: object) => ({ ...spec, Labels: labelsOf(domain) });
 const on = (host: Host) => ({ Constraints: [`node.hostname==${host}`] });
 const skein = (...words: string[]) => lab.exec('h1', ['skein', ...words]);
 const listed = async () => (await engine.call('GET', '/skein/domains')) as DomainList;
+const localCa = async () => (await skein('domain', 'ca')).stdout;
 
 function ask(host: Host, name: string, ...flags: string[]) {
   const curl = ['curl', '-fksS', '-m', '5', '--noproxy', '*', '--resolve', `${name}:443:${addressOf(host)}`];
-  return run('nsenter', [`--net=${namespaceOf('client')}`, ...curl, ...flags, `https://${name}/`], {
+  return run('nsenter', [`--net=${namespaceOf('client')}`, ...curl, '-u', LOGIN, ...flags, `https://${name}/`], {
     mayFail: true,
   });
 }
@@ -172,11 +183,104 @@ test('a network can be removed right after its service', async () => {
   await cluster.remove('bare', 'late', 'open');
 });
 
-test('no request fails through updates, scaling, a drain, a renewal and restarts', {
+/** Deploys the stack `site`, which may use the secret `users`. */
+function siteFolder() {
+  const folder = new StackFolder();
+  onTestFinished(() => folder.remove());
+  const deploy = (services: object, users = LOGIN) => {
+    folder.write({ users, ...compose(services, { secrets: { users: { file: './users' } } }) });
+    return folder.skein('stack deploy --prune site');
+  };
+  return { folder, deploy };
+}
+
+const SITE = labelsOf('site.test:80', { login: 'users', 'redirect-from': 'www.site.test' });
+
+test('a change of rules cuts no connection, and a domain moves to another service without a gap', async () => {
+  const { folder, deploy } = siteFolder();
+  const client = siteClient('h2', 'site.test');
+  onTestFinished(client.close);
+  await deploy({ old: site('old', SITE) });
+  const tasks = await folder.taskIds('site');
+  await expect.poll(async () => (await client.ask(LOGIN)).status).toBe(200);
+
+  await deploy({ old: site('old', { ...SITE, 'skein.domain.header.X-Release': '2' }) }, 'bob:other');
+  expect(await client.ask('bob:other')).toMatchObject({ status: 200, isReused: true, headers: { 'x-release': '2' } });
+  expect(await client.ask(LOGIN)).toMatchObject({ status: 401, isReused: true });
+  if (long) {
+    await folder.skein('stack rollback site');
+    expect(await client.ask(LOGIN)).toMatchObject({ status: 200, isReused: true });
+  }
+  expect(await folder.taskIds('site')).toEqual(tasks);
+
+  const users = `${LOGIN}\nbob:other`;
+  const seen = new Set<string>();
+  let isMoving = true;
+  const moved = deploy({ new: site('new', SITE, 1_000) }, users).finally(() => {
+    isMoving = false;
+  });
+  while (isMoving) {
+    const { status, body } = await client.ask(long ? LOGIN : 'bob:other');
+    seen.add(`${status} ${/\w+(?= got)/.exec(await body)}`).add(`${(await client.ask('eve:guess')).status}`);
+    await delay(20);
+  }
+  await moved;
+  expect([...seen]).toEqual(['200 old', '401', '200 new']);
+});
+
+test.runIf(long)('Chromium follows the redirects, logs in and uploads, and grpc-js calls', async () => {
+  const rpc = site('rpc', labelsOf('rpc.test:81', { protocol: 'grpc' }));
+  await siteFolder().deploy({ new: site('new', SITE, 1_000), rpc });
+  const browser = await chromiumAt(addressOf('h2'));
+  onTestFinished(() => browser.close());
+  const httpCredentials = { username: 'ann', password: 'sesame' };
+  const page = await browser.newPage({ ignoreHTTPSErrors: true, httpCredentials });
+  await page.goto('http://www.site.test/form?a=1');
+  expect(page.url()).toBe('https://site.test/form?a=1');
+  await page.setInputFiles('input', { name: 'f', mimeType: 'text/plain', buffer: Buffer.alloc(20_000_000) });
+  await page.click('button');
+  await expect.poll(() => page.innerText('body')).toMatch(/new got 20000\d{3}/);
+  expect(await echoByGrpc('h2', 'rpc.test', await localCa(), 'hello')).toBe('hello');
+});
+
+test('the removal of a service cuts no request at its domain', async () => {
+  const client = siteClient('h2', 'site.test');
+  onTestFinished(client.close);
+  const { body } = await client.ask(LOGIN, '/slow');
+  await engine.removeService('site_new');
+  expect(await body).toContain('new got 0');
+  await skein('stack', 'rm', 'site');
+});
+
+/** Every rule that an application with plain HTTP can have. Some of them differ with each round. */
+function withAllRules(port: number) {
+  const Labels = labelsOf(`shop.test:${port},shop.test/api:${port}`, {
+    'redirect-from': 'www.shop.test',
+    login: 'users',
+    allow: `${subnet}.0/24,192.0.2.${port % 256}`,
+    'strip-prefix': 'true',
+    sticky: 'true',
+    'plain-http': 'true',
+    page: 'sorry',
+    'header.Strict-Transport-Security': `max-age=${port}`,
+    [`header.X-Round-${port}`]: 'yes',
+  });
+  return (spec: object) => ({ ...spec, Labels });
+}
+
+test('no request fails through updates, scaling, a drain, a renewal and restarts, with all rules on', {
   timeout: 1_200_000,
 }, async () => {
-  const { Certificate: ca } = (await engine.call('GET', '/skein/domains/ca')) as { Certificate: string };
-  const load = await startDomainLoad(cluster.hosts, { name: 'shop.test', ca, pauseMs: long ? 0 : 40 });
+  await engine.call('POST', '/secrets/create', { Name: 'users', Data: btoa(LOGIN) });
+  await engine.call('POST', '/configs/create', { Name: 'sorry', Data: btoa('<p>Back soon') });
+  await updateShop(withAllRules(8000));
+  const load = await startDomainLoad(cluster.hosts, {
+    name: 'shop.test',
+    ca: await localCa(),
+    pauseMs: long ? 0 : 40,
+    auth: LOGIN,
+    prefix: '/api',
+  });
   let report = await load.read();
   try {
     let port = 8000;
@@ -200,7 +304,7 @@ async function updateShop(change: (spec: Record<string, unknown>) => unknown): P
 
 async function changeEverything(port: number): Promise<void> {
   const old = await cluster.running('shop');
-  await updateShop((spec) => labelled(`shop.test:${port}`)(withContainer(abruptApplication(port))(spec)));
+  await updateShop((spec) => withAllRules(port)(withContainer(abruptApplication(port))(spec)));
   await settled(2, old);
   await updateShop(scaled(3));
   await settled(3);
@@ -257,7 +361,12 @@ test('only the nodes that the constraint names answer, and none after the last d
   await expect
     .poll(async () => (await lab.exec('h3', ['iptables', '-S', 'INPUT'])).stdout)
     .not.toContain('skein');
+  const client = siteClient('h2', 'shop.test');
+  onTestFinished(client.close);
+  await (await client.ask(LOGIN)).body;
+  const slow = client.ask(LOGIN, '/slow');
   await updateShop(labelled(''));
+  expect((await slow).status).toBe(200);
   await hasNoProxy('h2');
   await proveNetworks(cluster.hosts, 'h1');
 });

@@ -11,10 +11,10 @@ import { RESTIC } from './backups/bed.ts';
 import { Cluster, type Layout, WEB_IMAGE } from './support/cluster.ts';
 import { NPM_ENV, run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
+import { clientAddress, type Host, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
 import { useRsyncGate } from './support/rsync_gate.ts';
 import { service } from './support/services.ts';
-import { domainReaches } from './support/traffic.ts';
+import { askDomain, domainReaches } from './support/traffic.ts';
 
 const FIRST_RELEASE = '7555174';
 const RELEASE_1_0_0 = '53db2ae9';
@@ -444,6 +444,8 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await expectRefusals(first, [old]);
     const hooked = `service update -d --container-label-add skein.post-start=[{"command":["true"]}] db`;
     await expect(skein(first, hooked)).rejects.toThrow(/upgrade/);
+    const guarded = `service create -d --no-resolve-image --name inner --domain a.test/cgi-bin:80 --domain-allow ${clientAddress} ${WEB_IMAGE}`;
+    await expect(skein(first, guarded)).rejects.toThrow(/upgrade/);
     await oldSkein(deploySite, siteFile('3'));
     if (existsSync(RESTIC)) {
       await expectBackup(first);
@@ -461,8 +463,15 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
       .toEqual(expect.stringContaining('"/'));
     await expectSlowMoveEnds(second);
     await expectRollbacks();
+    await skein(first, guarded);
+    await skein(first, `service create -d --no-resolve-image --name outer --domain a.test:80 ${WEB_IMAGE}`);
+    await cluster.whole('outer', 1);
+    await domainReaches(first, 'a.test', 1);
+    await expect.poll(() => askDomain(worker, 'a.test').catch(String)).toContain('503');
+    expect((await skein(first, 'domain ls')).stderr).toMatch(/h4: The node runs skein 1\.1\.0/);
     await skein(first, `volume move moved ${worker}`);
     await upgrade(worker);
+    await domainReaches(worker, 'a.test', 1);
     await expect.poll(() => isMarked(worker, 'moved')).toBe(true);
     await skein(first, 'exec moved.1 test -e /data/row');
     expect([await containersOf('db'), await containersOf('files')]).toEqual(before);

@@ -13,14 +13,23 @@ const FLAGS = [
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
 ];
 
+function launchChromium(args: readonly string[] = FLAGS): Promise<Browser> {
+  const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
+  return chromium.launch({ executablePath, args: [...args] });
+}
+
+/** A Chromium for which all names under `.test` lead to this address, and no others to any. */
+export function chromiumAt(address: string): Promise<Browser> {
+  return launchChromium([...FLAGS.slice(0, -1), `--host-resolver-rules=MAP *.test ${address}, MAP * ~NOTFOUND`]);
+}
+
 /** Registers the hooks that end everything. A test fails when a script of a page throws. */
 export function useBrowser() {
   let browser: Browser;
   const stops: (() => Promise<unknown>)[] = [];
   const errors: Error[] = [];
   beforeAll(async () => {
-    const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
-    browser = await chromium.launch({ executablePath, args: FLAGS });
+    browser = await launchChromium();
   });
   afterEach(() => expect(errors.splice(0)).toEqual([]));
   afterAll(() => Promise.all([...stops.map((stop) => stop()), browser?.close()]));

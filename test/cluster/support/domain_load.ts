@@ -19,12 +19,12 @@ require('http').createServer({ keepAliveTimeout: 0 }, (request, response) => {
 /** Two of the connections to each host make slow requests, so every stop meets one. */
 const CLIENT = `
 const https = require('https');
-const { addresses, name, ca, pauseMs } = JSON.parse(process.argv[1]);
+const { addresses, name, ca, pauseMs, auth, prefix = '' } = JSON.parse(process.argv[1]);
 const report = { answered: 0, failures: [] };
 let isOver = false;
 process.on('SIGTERM', () => (isOver = true));
 const post = (agent, host, path, body) => new Promise((resolve, reject) => {
-  const options = { agent, host, path, ca, method: 'POST', servername: name, headers: { host: name }, timeout: 30000 };
+  const options = { agent, host, path: prefix + path, auth, ca, method: 'POST', servername: name, headers: { host: name }, timeout: 30000 };
   const request = https.request(options, (response) => {
     let text = '';
     response.on('data', (chunk) => (text += chunk)).on('error', reject);
@@ -70,7 +70,15 @@ export interface DomainLoad {
 
 export async function startDomainLoad(
   hosts: readonly Host[],
-  options: { readonly name: string; readonly ca: string; readonly pauseMs: number },
+  options: {
+    readonly name: string;
+    readonly ca: string;
+    readonly pauseMs: number;
+    /** USER:PASSWORD */
+    readonly auth?: string;
+    /** Of each path. */
+    readonly prefix?: string;
+  },
 ): Promise<DomainLoad> {
   const settings = JSON.stringify({ ...options, addresses: hosts.map(addressOf) });
   const client = await Background.start('client', [process.execPath, '-e', CLIENT, settings], 'answered');

@@ -62,7 +62,7 @@ export async function askFromClient(host: Host, port: number): Promise<WebAnswer
 }
 
 /** The same by HTTPS, with any certificate. */
-async function askDomain(host: Host, name: string, query: string): Promise<WebAnswer> {
+export async function askDomain(host: Host, name: string, query = ''): Promise<WebAnswer> {
   const curl = ['curl', '-fksS', '-m', String(ASK_TIMEOUT_MS / 1000), '--noproxy', '*'];
   const target = [
     '--resolve',
