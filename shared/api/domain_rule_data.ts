@@ -4,7 +4,7 @@ export const MAX_USERS = 1_000;
 /** The proxy takes 32 KiB of headers, and a client encodes the line into a third more. */
 const MAX_LINE_LENGTH = 1_024;
 /** The proxy sends a page from one buffer, together with its headers. */
-export const MAX_PAGE_BYTES = 16_384;
+export const MAX_PAGE_BYTES = 32_768;
 
 /** The forms that htpasswd, mkpasswd and `caddy hash-password` write. A compose file doubles the dollars. */
 const HASH = /^(?:\$\$?(?:apr1|2[abxy]?|[156y]|argon2(?:id?|d))\$|\{S?SHA\d*\})/;

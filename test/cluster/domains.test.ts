@@ -205,11 +205,11 @@ test('a change of rules cuts no connection, and a domain moves to another servic
   await expect.poll(async () => (await client.ask(LOGIN)).status).toBe(200);
 
   await deploy({ old: site('old', { ...SITE, 'skein.domain.header.X-Release': '2' }) }, 'bob:other');
-  expect(await client.ask('bob:other')).toMatchObject({ status: 200, isReused: true, headers: { 'x-release': '2' } });
-  expect(await client.ask(LOGIN)).toMatchObject({ status: 401, isReused: true });
+  expect(await client.ask('bob:other')).toMatchObject({ status: 200, connections: 1, headers: { 'x-release': '2' } });
+  expect(await client.ask(LOGIN)).toMatchObject({ status: 401, connections: 1 });
   if (long) {
     await folder.skein('stack rollback site');
-    expect(await client.ask(LOGIN)).toMatchObject({ status: 200, isReused: true });
+    expect(await client.ask(LOGIN)).toMatchObject({ status: 200, connections: 1 });
   }
   expect(await folder.taskIds('site')).toEqual(tasks);
 

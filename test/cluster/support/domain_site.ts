@@ -41,13 +41,15 @@ export function site(name: string, labels: object, startMs = 0): object {
 /** Asks over one connection, for as long as the proxy keeps it. */
 export function siteClient(host: Host, name: string) {
   const agent = new Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
+  const ports = new Set<number>();
   return {
     /** Resolves with the headers. */
     async ask(auth: string, path = '/') {
       const request = get({ agent, host: addressOf(host), servername: name, headers: { host: name }, auth, path });
       const [response] = await once(request, 'response');
+      ports.add(response.socket.localPort);
       const body = text(response).catch((error: Error) => error.message);
-      return { status: response.statusCode, headers: response.headers, isReused: request.reusedSocket, body };
+      return { status: response.statusCode, headers: response.headers, connections: ports.size, body };
     },
     close: () => agent.destroy(),
   };
