@@ -204,8 +204,8 @@ test('a change of rules cuts no connection, and a domain moves to another servic
   const tasks = await folder.taskIds('site');
   await expect.poll(async () => (await client.ask(LOGIN)).status).toBe(200);
 
-  await deploy({ old: site('old', { ...SITE, 'skein.domain.header.X-Release': '2' }) }, 'bob:other');
-  expect(await client.ask('bob:other')).toMatchObject({ status: 200, connections: 1, headers: { 'x-release': '2' } });
+  await deploy({ old: site('old', { ...SITE, 'skein.domain.header.X-Frame-Options': 'DENY' }) }, 'bob:other');
+  expect(await client.ask('bob:other')).toMatchObject({ status: 200, connections: 1, headers: { 'x-frame-options': 'DENY' } });
   expect(await client.ask(LOGIN)).toMatchObject({ status: 401, connections: 1 });
   if (long) {
     await folder.skein('stack rollback site');
