@@ -14,6 +14,8 @@ export interface Loan {
   readonly before: ServiceSpec;
   /** The spec that the plan has for the taker. */
   readonly taker: ServiceSpec;
+  /** The taker's place among the plan's services. */
+  readonly step: number;
   readonly domains: readonly Domain[];
   /** Hosts that have redirected to the giver. */
   readonly redirected: readonly string[];
@@ -42,7 +44,8 @@ export function loansOf(view: ReadView, { id, spec }: Service): readonly Loan[] 
   const loans = new Map<ServiceSpec, Loan & { domains: Domain[]; redirected: string[] }>();
   const loanFor = (taker: ServiceSpec | undefined) => {
     if (taker !== undefined && !loans.has(taker)) {
-      loans.set(taker, { before, taker, domains: [], redirected: [] });
+      const step = plan.services.findIndex((planned) => planned.spec === taker);
+      loans.set(taker, { before, taker, step, domains: [], redirected: [] });
     }
     return taker && loans.get(taker);
   };

@@ -98,7 +98,7 @@ export function readRules(own: Labels, ofContainer: Labels = {}): RulesReading {
     } else if (domains.length > 0) {
       rules = { ...rules, ...read };
     } else if (problem === undefined && Object.keys(read).length > 0) {
-      const text = `a rule needs a domain: add the label ${DOMAIN_LABEL}, or remove the rule too`;
+      const text = `a rule needs a domain: add the label ${DOMAIN_LABEL}, or remove the rule too, as --domain-rule-rm does`;
       problems.push({ label, meant, text, closes: false });
     }
   }

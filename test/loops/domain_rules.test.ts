@@ -14,6 +14,7 @@ import type { RolloutPlan } from '../../shared/model/stack.ts';
 import { entryItemFromBytes, entryItemToBytes } from '../../shared/wire/calls/entry.ts';
 import { messages } from '../../shared/wire/messages.ts';
 import { proxyPlan } from '../../worker/entry/proxy_plan.ts';
+import { idWord } from '../../worker/proxy/words.ts';
 import { harness } from '../support/control_harness.ts';
 import { description } from '../support/dispatcher_agent.ts';
 import {
@@ -317,6 +318,7 @@ it('a domain that moves is served by its old service, under the rules of both, u
     const rules = { logins: [digest(`${routes[0]?.serviceId}:ann:x`)], allowed: ['10.1.0.0/16'] };
     expect(routes).toMatchObject([{ host: 'a.test', replicas: [{ taskId: 'old', port: 80 }], rules }]);
     expect(redirects).toEqual([{ host: 'www.a.test', to: 'a.test' }]);
+    expect(idWord(routes[0]?.serviceId ?? '')).toBe(routes[0]?.serviceId);
   }
   await run('new');
   expect(plan().routes).toMatchObject([{ serviceName: 'new', replicas: [{ taskId: 'new', port: 81 }] }]);

@@ -39,10 +39,11 @@ export function routedService(view: ReadView, service: Service, avoided: Readonl
 export function lentService(
   view: ReadView,
   giver: Service,
-  { before, taker, domains, redirected }: Loan,
+  { before, taker, step, domains, redirected }: Loan,
   avoided: ReadonlySet<Id>,
 ): RoutedService {
-  const id = `${giver.id}>${taker.name}`;
+  // Like an id, it has only letters and digits, because the proxy hashes logins with it.
+  const id = `${giver.id}x${step}`;
   // A new container may be another program, which nobody outside is meant to reach.
   const isPublic = hasDomains(giver.spec) && !isProtected(giver.spec);
   const tasks = placedTasks(view, giver.id).filter(
