@@ -20,7 +20,8 @@ const listen = () => require('http').createServer({ keepAliveTimeout: 0 }, (requ
 }).listen(80);
 setTimeout(listen, Number(process.argv[2]));
 require('http2').createServer((request, response) => {
-  response.setHeader('content-type', 'application/grpc').addTrailers({ 'grpc-status': 0 });
+  response.setHeader('content-type', 'application/grpc');
+  response.addTrailers({ 'grpc-status': 0 });
   request.pipe(response);
 }).listen(81);
 `;
