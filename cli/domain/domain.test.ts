@@ -124,6 +124,19 @@ it.each([
   expect(daemon.asked.map(({ method }) => method)).not.toContain('POST');
 });
 
+it('mends a wrong label of the containers by the command that its fault advises', async () => {
+  await run('domain ls');
+  const { TaskTemplate: task } = web.Spec;
+  const ContainerSpec = { ...task.ContainerSpec, Labels: { 'skein.domian.login': 'x', other: 'y' } };
+  const stored = { json: { ...web, Spec: { ...web.Spec, TaskTemplate: { ...task, ContainerSpec } } } };
+  daemon.answers = { ...daemon.answers, 'GET /services/web': stored, [`GET /services/${web.ID}`]: stored };
+  const line = 'service update -d --domain-rule-rm skein.domian.login --domain-login users web';
+  await skein(line.split(' '), { host: daemon.host });
+  const { body } = daemon.request(`POST /services/${web.ID}/update`);
+  expect(body).toHaveProperty('Labels', { ...web.Spec.Labels, 'skein.domain.login': 'users' });
+  expect(body).toHaveProperty('TaskTemplate.ContainerSpec.Labels', { other: 'y' });
+});
+
 it('sends no rule to managers that would ignore it', async () => {
   Plugins = [];
   expect((await run(CREATE.replace('create', 'create --domain-login users'))).stderr).toContain(

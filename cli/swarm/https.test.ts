@@ -20,6 +20,11 @@ it.each([
   ['--acme=false', ENTRY],
   ['--acme-directory= --acme-root=', ENTRY],
   ['--entry-constraint=', ACME],
+  ['--trusted-proxy=', { ...ACME, ...ENTRY }],
+  [
+    '--trusted-proxy 192.0.2.0/24 --trusted-proxy ::1 --proxy-protocol',
+    { ...ACME, ...ENTRY, 'skein.trusted-proxies': '192.0.2.0/24,::1', 'skein.proxy-protocol': 'true' },
+  ],
   ['--entry-constraint a==1 --entry-constraint b==2', { ...ACME, 'skein.entry-constraints': 'a==1\nb==2' }],
 ])('swarm update %s changes only its own labels', async (flags, labels) => {
   expect((await swarm(`update ${flags}`)).body).toHaveProperty('Labels', labels);
@@ -30,6 +35,8 @@ it.each([
   ['update --acme=false --acme-dns dns_cf', 'cannot be combined'],
   ['update --acme-dns-keys-file - --acme-eab-key-file -', 'only one option'],
   ['update --acme-dns-keys-file -', 'is empty'],
+  ['update --proxy-protocol', 'needs --trusted-proxy'],
+  ['update --trusted-proxy cdn', 'is no address or range'],
   ['init --acme', 'needs --acme-email'],
   ['init --force-new-cluster --acme=false', 'change them afterwards'],
 ])('swarm %s is refused', async (line, message) => {

@@ -11,7 +11,15 @@ import { abruptApplication, startDomainLoad } from './support/domain_load.ts';
 import { echoByGrpc, site, siteClient } from './support/domain_site.ts';
 import type { TaskJson } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { addressOf, clientAddress, type Host, lab, namespaceOf, subnet, taskNamespaceOf } from './support/lab.ts';
+import {
+  addressOf,
+  clientAddress,
+  type Host,
+  lab,
+  namespaceOf,
+  subnet,
+  taskNamespaceOf,
+} from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
 import { scaled, SECOND, service, withContainer } from './support/services.ts';
 import { compose } from './support/stack_bed.ts';
@@ -36,9 +44,13 @@ const localCa = async () => (await skein('domain', 'ca')).stdout;
 
 function ask(host: Host, name: string, ...flags: string[]) {
   const curl = ['curl', '-fksS', '-m', '5', '--noproxy', '*', '--resolve', `${name}:443:${addressOf(host)}`];
-  return run('nsenter', [`--net=${namespaceOf('client')}`, ...curl, '-u', LOGIN, ...flags, `https://${name}/`], {
-    mayFail: true,
-  });
+  return run(
+    'nsenter',
+    [`--net=${namespaceOf('client')}`, ...curl, '-u', LOGIN, ...flags, `https://${name}/`],
+    {
+      mayFail: true,
+    },
+  );
 }
 
 async function answers(name: string, hosts = cluster.hosts): Promise<void> {
@@ -205,7 +217,11 @@ test('a change of rules cuts no connection, and a domain moves to another servic
   await expect.poll(async () => (await client.ask(LOGIN)).status).toBe(200);
 
   await deploy({ old: site('old', { ...SITE, 'skein.domain.header.X-Frame-Options': 'DENY' }) }, 'bob:other');
-  expect(await client.ask('bob:other')).toMatchObject({ status: 200, connections: 1, headers: { 'x-frame-options': 'DENY' } });
+  expect(await client.ask('bob:other')).toMatchObject({
+    status: 200,
+    connections: 1,
+    headers: { 'x-frame-options': 'DENY' },
+  });
   expect(await client.ask(LOGIN)).toMatchObject({ status: 401, connections: 1 });
   if (long) {
     await folder.skein('stack rollback site');
@@ -239,7 +255,7 @@ test.runIf(long)('Chromium follows the redirects, logs in and uploads, and grpc-
   expect(page.url()).toBe('https://site.test/form?a=1');
   await page.setInputFiles('input', { name: 'f', mimeType: 'text/plain', buffer: Buffer.alloc(20_000_000) });
   await page.click('button');
-  await expect.poll(() => page.innerText('body')).toMatch(/new got 20000\d{3}/);
+  await expect.poll(() => page.textContent('body')).toMatch(/new got 20000\d{3}/);
   expect(await echoByGrpc('h2', 'rpc.test', await localCa(), 'hello')).toBe('hello');
 });
 

@@ -20,7 +20,10 @@ function launchChromium(args: readonly string[] = FLAGS): Promise<Browser> {
 
 /** A Chromium for which all names under `.test` lead to this address, and no others to any. */
 export function chromiumAt(address: string): Promise<Browser> {
-  return launchChromium([...FLAGS.slice(0, -1), `--host-resolver-rules=MAP *.test ${address}, MAP * ~NOTFOUND`]);
+  return launchChromium([
+    ...FLAGS.slice(0, -1),
+    `--host-resolver-rules=MAP *.test ${address}, MAP * ~NOTFOUND`,
+  ]);
 }
 
 /** Registers the hooks that end everything. A test fails when a script of a page throws. */

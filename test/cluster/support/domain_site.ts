@@ -46,7 +46,14 @@ export function siteClient(host: Host, name: string) {
   return {
     /** Resolves with the headers. */
     async ask(auth: string, path = '/') {
-      const request = get({ agent, host: addressOf(host), servername: name, headers: { host: name }, auth, path });
+      const request = get({
+        agent,
+        host: addressOf(host),
+        servername: name,
+        headers: { host: name },
+        auth,
+        path,
+      });
       const [response] = await once(request, 'response');
       ports.add(response.socket.localPort);
       const body = text(response).catch((error: Error) => error.message);
