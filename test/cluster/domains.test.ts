@@ -246,14 +246,16 @@ test('a change of rules cuts no connection, and a domain moves to another servic
 
 test.runIf(long)('Chromium follows the redirects, logs in and uploads, and grpc-js calls', async () => {
   const rpc = site('rpc', labelsOf('rpc.test:81', { protocol: 'grpc' }));
-  await siteFolder().deploy({ new: site('new', SITE, 1_000), rpc });
+  const { folder, deploy } = siteFolder();
+  await deploy({ new: site('new', SITE, 1_000), rpc });
   const browser = await chromiumAt(addressOf('h2'));
   onTestFinished(() => browser.close());
   const httpCredentials = { username: 'ann', password: 'sesame' };
   const page = await browser.newPage({ ignoreHTTPSErrors: true, httpCredentials });
   await page.goto('http://www.site.test/form?a=1');
   expect(page.url()).toBe('https://site.test/form?a=1');
-  await page.setInputFiles('input', { name: 'f', mimeType: 'text/plain', buffer: Buffer.alloc(20_000_000) });
+  folder.write({ upload: Buffer.alloc(20_000_000) });
+  await page.setInputFiles('input', `${folder.path}/upload`);
   await page.click('button');
   await expect.poll(() => page.textContent('body')).toMatch(/new got 20000\d{3}/);
   expect(await echoByGrpc('h2', 'rpc.test', await localCa(), 'hello')).toBe('hello');
