@@ -10,7 +10,7 @@ import { addressOf, clientAddress, lab, logOf, namespaceOf } from './support/lab
 import { Pebble } from './support/pebble.ts';
 
 const PATIENCE = { timeout: 90_000, interval: 250 };
-const BINDING = { id: 'kid-1', key: 'dGhlIGtleSBvZiB0aGUgZXh0ZXJuYWwgYWNjb3VudA' };
+const BINDING = { id: 'kid-1', key: Buffer.alloc(32, 0xfb).toString('base64url') };
 const BRANCH = 'pr-12.shop.test';
 
 describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1' && hasKnot && hasAcmeTools)(

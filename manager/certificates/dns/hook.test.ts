@@ -1,6 +1,9 @@
+import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import {
   chmodSync,
+  copyFileSync,
+  mkdirSync,
   existsSync,
   mkdtempSync,
   readdirSync,
@@ -30,9 +33,14 @@ function rig(script = '') {
   const program = `${folder}/hook`;
   writeFileSync(program, `#!/bin/sh\ncd ${folder}\n${script}\n`, { mode: 0o755 });
   const clock = new VirtualClock();
-  const runner = hookRunner({ clock, hostname: 'h1', searchPath: `${dirname(ACME_SH)}:/usr/bin:/bin` });
+  const runner = hookRunner({
+    clock,
+    hostname: 'h1',
+    searchPath: `${folder}:${dirname(ACME_SH)}:/usr/bin:/bin`,
+  });
   return {
     clock,
+    folder,
     program,
     run: (hook = program, keys = `KEY=${KEY}`) =>
       runner('present', RECORD, { hook, keys, resolver: '' }, ended.signal),
@@ -114,6 +122,22 @@ it.runIf(hasAcmeTools)("acme.sh's curl sends the key, and has it in no argument"
   );
   expect(requests).toEqual([['/present', `Basic ${login}`, { fqdn: `${RECORD.name}.`, value: 'digest' }]]);
   expect(curls).toEqual([expect.not.stringContaining(login)]);
+});
+
+it.runIf(hasAcmeTools)("acme.sh's signatures need no openssl with the key as an argument", async () => {
+  const { run, folder, written } = rig();
+  copyFileSync(ACME_SH, `${folder}/acme.sh`);
+  mkdirSync(`${folder}/dnsapi`);
+  const sign = `printf text | _hmac sha256 "$KEY" hex; printf text | _hmac sha1 "$KEY" | od -An -tx1 | tr -d ' \\n'`;
+  writeFileSync(
+    `${folder}/dnsapi/dns_sign.sh`,
+    `openssl() { return 1; }\ndns_sign_add() { { ${sign}; } >${folder}/macs; }\n`,
+  );
+  await run('sign', 'KEY=00ff10');
+  const macs = ['sha256', 'sha1'].map((hash) =>
+    createHmac(hash, Buffer.from('00ff10', 'hex')).update('text').digest('hex'),
+  );
+  expect(written('macs').split('\n')).toEqual(macs);
 });
 
 function commandOf(pid: string): string {

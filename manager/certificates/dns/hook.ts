@@ -29,8 +29,8 @@ rm -rf "$HOME"
 exit $status`;
 
 /**
- * Calls one function of a hook of acme.sh. Hooks give their keys to curl as arguments, which every user can read.
- * So `curl` here passes headers, bodies, logins and the URL through a pipe.
+ * Calls one function of a hook of acme.sh. Hooks give their keys to curl and openssl as arguments, which every user can read.
+ * So `curl` here passes headers, bodies, logins and the URL through a pipe, and `_hmac` signs with Node.js.
  */
 const ACME_SH = String.raw`
 curl() {
@@ -46,11 +46,17 @@ curl() {
   done
   command curl "${'$'}{plain[@]}" --config <(printf %s "$hidden")
 }
-_library=$1 _hook=$2 _call=("$3" "$4" "$5")
+_node=$1 _library=$2 _hook=$3 _call=("$4" "$5" "$6")
 set --
 NO_TIMESTAMP=1 LE_WORKING_DIR=$HOME ACCOUNT_CONF_PATH=$HOME/account.conf DOMAIN_CONF=$HOME/domain.conf
 HTTP_HEADER=$HOME/http.header ACME_OPENSSL_BIN=openssl USER_AGENT=acme.sh
 . "$_library" >/dev/null
+_hmac() {
+  HMAC_HASH=$1 HMAC_KEY=$2 HMAC_AS_HEX=$3 "$_node" -e '
+    const { HMAC_HASH, HMAC_KEY, HMAC_AS_HEX } = process.env;
+    const mac = require("node:crypto").createHmac(HMAC_HASH, Buffer.from(HMAC_KEY, "hex")).update(require("node:fs").readFileSync(0)).digest();
+    process.stdout.write(HMAC_AS_HEX ? mac.toString("hex") + "\n" : mac);'
+}
 . "$_hook"
 "${'$'}{_call[@]}"`;
 
@@ -81,6 +87,7 @@ export function hookRunner({ clock, hostname, searchPath }: HookHost): RunHook {
             '-c',
             ACME_SH,
             'acme.sh',
+            process.execPath,
             hook.library,
             hook.path,
             `${hook.name}_${call}`,
