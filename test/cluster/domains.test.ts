@@ -135,6 +135,16 @@ test('a running service gets a domain on every host, and keeps its tasks', async
     .toEqual(['serving', 'serving', 'serving']);
 });
 
+test('the access log has the requests of all entry nodes', async () => {
+  const line = new RegExp(`shop@(h\\d) \\| ${clientAddress} GET shop.test / 200 `, 'g');
+  await expect
+    .poll(async () => {
+      const { stdout } = await skein('service', 'logs', '--requests', 'shop');
+      return new Set(Array.from(stdout.matchAll(line), ([, host]) => host));
+    })
+    .toEqual(new Set(cluster.hosts));
+});
+
 test('a service needs no network, no virtual IP, no way out, and no port if its image exposes one', async () => {
   const second = cluster.on('h2');
   await second.call('POST', '/containers/create?name=base', { Image: WEB_IMAGE });

@@ -19,6 +19,7 @@ function nodeOf(kind: Kind, base: Node = node({ id: kind })): Node {
   const plugins = kind === 'old' ? [] : FEATURE_PLUGINS;
   return {
     ...base,
+    ...(kind === 'old' && { proxy: { problem: '', thumbprint: '' } }),
     status: { ...status, state: kind === 'down' ? 'down' : 'ready' },
     ...(description && {
       description: {
@@ -90,6 +91,7 @@ it('merges the nodes by time, and names each one whose lines are missing', async
 });
 
 it.each<[string, Kind, number, string]>([
+  ['service=web&requests=true', 'old', 200, 'node old: its release keeps no access log'],
   ['service=web', 'old', 501, 'upgrade old first'],
   ['service=wbe', 'sound', 404, 'no such task or service wbe'],
   ['stack=shop', 'sound', 404, 'no such stack shop'],
