@@ -17,7 +17,7 @@ import { labelText, parseLabel, requestsLabel, type TaskLabel } from './task_lab
 /** Lines wait so long, so that a service costs one write for many. */
 const WRITE_DELAY_MS = 200;
 /** Lines beyond this are lost while the disk is slow. */
-const MAX_WAITING_BYTES = 16 * 1024 * 1024;
+const MAX_UNWRITTEN_BYTES = 16 * 1024 * 1024;
 const FILE_BYTES = 8 * 1024 * 1024;
 /** Of all newest files together. */
 const TOTAL_BYTES = 64 * 1024 * 1024;
@@ -102,7 +102,7 @@ export class RequestFiles implements RequestKeeper, Startable {
   }
 
   add(serviceId: string, time: string, text: string): void {
-    if (this.waitingBytes > MAX_WAITING_BYTES) {
+    if (this.waitingBytes > MAX_UNWRITTEN_BYTES) {
       this.noteLost(1, 'the disk was too slow');
       return;
     }
