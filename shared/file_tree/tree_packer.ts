@@ -11,7 +11,7 @@ import {
   readSync,
 } from 'node:fs';
 import { hasErrno } from '../system_calls/errors.ts';
-import { attributesOf } from '../system_calls/open_file.ts';
+import { attributesOf, O_PATH, pathOfOpen } from '../system_calls/open_file.ts';
 import type { EntryType, TarEntry } from '../formats/tar/entry.ts';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../formats/tar/writer.ts';
 import { bytesOf } from './names.ts';
@@ -20,8 +20,8 @@ import { type IdMap, idsInside } from '../system_calls/id_map.ts';
 
 /** As many bytes as a pipe takes at once. Small files share a chunk. */
 const CHUNK_BYTES = 1024 * 1024;
-/** A FIFO that replaced a file meanwhile must not block. */
-const READ = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+/** A lease on a file must not block. */
+const READ = constants.O_RDONLY | constants.O_NONBLOCK;
 const EMPTY = Buffer.alloc(0);
 /** overlayfs would obey these in another container. */
 const OVERLAY_ATTRIBUTE = /^trusted\.overlay\./;
@@ -127,29 +127,22 @@ export class TreePacker {
   }
 
   private *addFile(parent: number, name: string, archived: string): Chunks {
-    let file: number;
     const path = inDirectory(parent, name);
-    try {
-      file = openSync(path, READ);
-    } catch (error) {
-      if (hasErrno(error, 'ENOENT', 'ELOOP', 'ENXIO')) {
-        return;
-      }
-      throw error;
+    const file = openIfPlain(path);
+    if (file === undefined) {
+      return;
     }
     try {
       const status = fstatSync(file, { bigint: true });
-      if (status.isFile()) {
-        const size = Number(status.size);
-        const entry = {
-          ...entryOf(archived, 'file', status, this.options),
-          size,
-          attributes: this.attributes(path),
-        };
-        yield* this.put(writeHeader(entry));
-        yield* this.addData(file, size);
-        yield* this.put(padding(size));
-      }
+      const size = Number(status.size);
+      const entry = {
+        ...entryOf(archived, 'file', status, this.options),
+        size,
+        attributes: this.attributes(path),
+      };
+      yield* this.put(writeHeader(entry));
+      yield* this.addData(file, size);
+      yield* this.put(padding(size));
     } finally {
       closeSync(file);
     }
@@ -195,6 +188,24 @@ export class TreePacker {
     return all.size === 0
       ? all
       : new Map([...all].filter(([name]) => !OVERLAY_ATTRIBUTE.test(name) && keepsAttribute(name)));
+  }
+}
+
+/** Pins the file first, because a container may have put a device there. Some devices act when they are opened. */
+function openIfPlain(path: Buffer): number | undefined {
+  let pinned: number;
+  try {
+    pinned = openSync(path, O_PATH | constants.O_NOFOLLOW);
+  } catch (error) {
+    if (hasErrno(error, 'ENOENT')) {
+      return undefined;
+    }
+    throw error;
+  }
+  try {
+    return fstatSync(pinned).isFile() ? openSync(pathOfOpen(pinned), READ) : undefined;
+  } finally {
+    closeSync(pinned);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { bytesText } from '../../shared/formats/amount_text.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
-import { textOf } from '../kernel/process/spawn.ts';
+import { type SpawnRequest, textOf } from '../kernel/process/spawn.ts';
 import { backupFailed, hasCode } from './errors.ts';
 import { type Call, type Input, type ResticFolders, type ResticPlace, runRestic } from './restic_process.ts';
 import type { StallWatch } from './stall.ts';
@@ -51,6 +51,7 @@ export type Source =
       /** For a pass while writers are paused. It fails after so long without progress. */
       readonly stallMs?: number;
       readonly omitted?: Omitted;
+      readonly view?: SpawnRequest['view'];
     }
   | { readonly filename: string; readonly input: Input };
 

@@ -10,7 +10,7 @@ import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
 import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
-import { type SpawnedProcess, spawnProcess } from '../kernel/process/spawn.ts';
+import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../kernel/process/spawn.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { backupFailed, programMissing } from './errors.ts';
 import { isHopeless, isRetry, reasonOf, resticFailure } from './restic_reason.ts';
@@ -38,7 +38,7 @@ export interface ResticPlace {
 /** Makes a stream anew for each try. If the stream throws, restic saves nothing. */
 export type Input = (signal: AbortSignal) => AsyncIterable<Uint8Array>;
 
-export interface Call<T> {
+export interface Call<T> extends Pick<SpawnRequest, 'view'> {
   readonly signal: AbortSignal;
   readonly input?: Input;
   readonly mayMissFiles?: true;
@@ -73,6 +73,7 @@ export async function runRestic<T>(
       args: ['--pdeathsig', 'KILL', program, ...args, ...command],
       env: { ...inheritedVariables(), ...env, RESTIC_CACHE_DIR: cache, RESTIC_PROGRESS_FPS: '1' },
       cwd,
+      view: call.view,
       readFrom: [1, 2],
       writeTo: [0],
     });

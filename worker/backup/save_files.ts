@@ -2,6 +2,9 @@
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
+import { isSystemPath } from '../../shared/model/volumes/storage.ts';
+import { withLinklessView } from '../kernel/mounts/linkless.ts';
+import type { MountView } from '../kernel/mounts/mount_namespace.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { runTool } from '../volume/tool.ts';
 import { backupFailed } from './errors.ts';
@@ -26,22 +29,44 @@ export interface FileBackup {
   readonly maxPauseMs: number;
 }
 
+interface Dependencies {
+  readonly clock: Clock;
+  readonly runtime: ContainerRuntime;
+  readonly restic: Restic;
+}
+
+/** The folders of a backup, none inside another, and the mounts with which programs read them. */
+interface Folders {
+  readonly paths: readonly string[];
+  readonly view: MountView | undefined;
+}
+
 /** @returns how long writers were paused, ms */
-export async function saveFiles(
-  {
-    clock,
-    runtime,
-    restic,
-  }: { readonly clock: Clock; readonly runtime: ContainerRuntime; readonly restic: Restic },
+export function saveFiles(dependencies: Dependencies, backup: FileBackup, work: Work): Promise<number> {
+  const all = [...new Set(backup.data.map(({ path }) => path))];
+  const paths = all.filter((path) => !all.some((other) => other !== path && isWithin(path, other)));
+  // restic and touch work by path. They need the links in the system's own folders.
+  const linkless = backup.data.filter(({ path, isVolume }) => isVolume || !isSystemPath(path));
+  return withLinklessView(
+    linkless.map(({ path }) => path),
+    work.signal,
+    (view) => saveTwice(dependencies, backup, { paths, view }, work),
+  );
+}
+
+async function saveTwice(
+  { clock, runtime, restic }: Dependencies,
   { data, parent, omitted, draftTags, nextTags, maxPauseMs }: FileBackup,
+  folders: Folders,
   work: Work,
 ): Promise<number> {
-  const all = [...new Set(data.map(({ path }) => path))];
-  const paths = all.filter((path) => !all.some((other) => other !== path && isWithin(path, other)));
   const since = clock.now() - TIME_STEP_MS;
   // After this, the next write to a mapped page changes the times of its file.
-  await runTool(clock, ['sync', '--file-system', ...paths], { timeoutMs: TOOL_MS, signal: work.signal });
-  const draft = await restic.backup({ paths, parent, omitted, mayMissFiles: true }, draftTags, work);
+  await runTool(clock, ['sync', '--file-system', ...folders.paths], {
+    timeoutMs: TOOL_MS,
+    signal: work.signal,
+  });
+  const draft = await restic.backup({ ...folders, parent, omitted, mayMissFiles: true }, draftTags, work);
   const late = () =>
     backupFailed(
       `the second pass took more than ${maxPauseMs / 1_000} s: raise --max-pause, or use a dump command`,
@@ -52,10 +77,15 @@ export async function saveFiles(
     const isStill = await withTimeLimit({ clock, limitMs: maxPauseMs, signal: work.signal, late }, (signal) =>
       withWritersPaused(runtime, data, { clock, limitMs: maxPauseMs, signal }, async () => {
         const onProgress = (text: string) => work.onProgress(`second pass, ${text}`);
-        await markChanged(clock, paths, since, signal);
-        const source = { paths, parent: draft, omitted, ...(writers.length > 0 && { stallMs: STALL_MS }) };
+        await markChanged(clock, folders, since, signal);
+        const source = {
+          ...folders,
+          parent: draft,
+          omitted,
+          ...(writers.length > 0 && { stallMs: STALL_MS }),
+        };
         await restic.backup(source, nextTags(), { signal, onProgress });
-        await markChanged(clock, paths, since, signal);
+        await markChanged(clock, folders, since, signal);
       }),
     );
     if (isStill) {
@@ -71,13 +101,13 @@ export async function saveFiles(
  */
 async function markChanged(
   clock: Clock,
-  paths: readonly string[],
+  { paths, view }: Folders,
   since: number,
   signal: AbortSignal,
 ): Promise<void> {
   const inUse = ['-ignore_readdir_race', '-type', 'f', '-newerct', `@${since / 1_000}`];
   const command = ['find', ...paths, ...inUse, '-exec', 'touch', '-ach', '{}', '+'] as const;
   await unlessStalled({ clock, limitMs: STALL_MS, signal }, (own, onStart) =>
-    runTool(clock, command, { timeoutMs: TOOL_MS, signal: own, onStart }),
+    runTool(clock, command, { timeoutMs: TOOL_MS, signal: own, onStart, view }),
   );
 }

@@ -4,7 +4,7 @@ import { mkdir, readdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Turns } from '../../shared/async/turns.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
-import { treeSize } from '../kernel/files/tree_size.ts';
+import { liveTreeSize } from '../kernel/files/tree_size.ts';
 import type { CacheUsage } from './api.ts';
 import type { CacheMount } from '../dockerfile/run.ts';
 import { Locks } from './locks.ts';
@@ -63,7 +63,7 @@ export class KeptDirectories {
   async usage(): Promise<readonly CacheUsage[]> {
     const usage: CacheUsage[] = [];
     for (const one of await this.list()) {
-      usage.push({ ...one, sizeBytes: await treeSize(join(this.directory, one.id)).catch(() => 0) });
+      usage.push({ ...one, sizeBytes: await liveTreeSize(join(this.directory, one.id)).catch(() => 0) });
     }
     return usage;
   }

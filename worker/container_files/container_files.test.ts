@@ -18,6 +18,7 @@ import type { PlainContainer } from '../plain_container/plain_container.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { BusyboxHost, EMPTY_SPEC } from '../runtime/test/busybox.ts';
+import { folderWithMarker, swapForLink } from '../../test/support/link_swap.ts';
 import { LocalVolumes } from '../volume/local_volumes.ts';
 import { ContainerFiles, type FileOwner } from './container_files.ts';
 
@@ -117,6 +118,21 @@ describe.runIf(able)('the files of a container', () => {
     const { archive } = await files.read(ownerOf(plain), path, never);
     return execFileSync('tar', ['-xOf', '-'], { input: await buffer(archive) }).toString();
   }
+
+  it('come from the subpath that was checked, if a link replaces it in a stopped one', async () => {
+    const volume = { noCopy: true, labels: {}, subpath: 'sub' };
+    const mounts = [{ type: 'volume' as const, source: 'kept', target: '/data', readOnly: true, volume }];
+    const plain = await box(false, { mounts });
+    const sub = folderWithMarker(join(host.root, 'volumes/kept/_data/sub'), 'inside');
+    const during = runtime.subpaths.during.bind(runtime.subpaths);
+    runtime.subpaths.during = (resolved, work) =>
+      during(resolved, (pinned) => {
+        swapForLink(sub, folderWithMarker(join(host.directory, 'outside'), 'outside'));
+        return work(pinned);
+      });
+    expect(await textOf(plain, '/data/marker')).toBe('inside');
+    expect(readFileSync(join(sub, 'marker'), 'utf8')).toBe('outside');
+  });
 
   describe.each([
     ['running', true],

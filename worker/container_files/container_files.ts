@@ -264,11 +264,13 @@ export class ContainerFiles {
       return;
     }
     try {
-      const mounts = await resolveMounts(volumes, id, spec, image.config.volumes, signal);
-      if (record.startedAt === 0 && mounts.some(({ fill }) => fill !== undefined)) {
-        await this.fill(owner, bare, mounts, signal);
+      const resolved = await resolveMounts(volumes, id, spec, image.config.volumes, signal);
+      if (record.startedAt === 0 && resolved.some(({ fill }) => fill !== undefined)) {
+        await this.fill(owner, bare, resolved, signal);
       }
-      await work({ ...bare, mounts, readOnly: spec.readOnly }, signal);
+      await runtime.subpaths.during(resolved, (mounts) =>
+        work({ ...bare, mounts, readOnly: spec.readOnly }, signal),
+      );
     } finally {
       await volumes.unmount(id);
     }

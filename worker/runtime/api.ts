@@ -23,6 +23,10 @@ export interface HostMount {
   readonly recursive: boolean;
   /** Access to what is mounted below a read-only mount. Absent: read-only too, if the kernel can do that. */
   readonly below?: 'writable' | 'read-only';
+  /** Of a subpath: the mountpoint of its volume. Such a source must be mounted through `SubpathPins`. */
+  readonly volumeRoot?: string;
+  /** Set by `SubpathPins`, whose private path is the source then: the real path of what it pinned. */
+  readonly pinnedFrom?: string;
   /** Creates the source as a directory if nothing is there. */
   readonly createSource?: boolean;
   /**

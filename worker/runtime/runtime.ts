@@ -18,6 +18,7 @@ import { removeTree } from '../kernel/files/remove_tree.ts';
 import type { ContainerExit, ContainerInfo, DesiredContainer, ExecResult, ProbeCommand } from './api.ts';
 import { removeCgroup, wasOomKilled } from './host/cgroups.ts';
 import { type BundlePaths, bundlePaths, ContainerBundles } from './bundle/container_bundles.ts';
+import { SubpathPins } from './bundle/subpath_pins.ts';
 import { type ContainerState, infoOf, loadState } from './state/state_file.ts';
 import { ContainerStates } from './state/container_states.ts';
 import { containerExists } from './errors.ts';
@@ -61,6 +62,7 @@ export class ContainerRuntime implements Startable {
   /** What can be done with containers that run. */
   readonly living: LivingContainers;
   readonly outlets: Outlets;
+  readonly subpaths: SubpathPins;
   readonly defaultLogDriver: RuntimeOptions['logDriver'];
   private readonly ulimits: RuntimeOptions['ulimits'];
   private readonly slots: Semaphore;
@@ -84,6 +86,7 @@ export class ContainerRuntime implements Startable {
       { ...options, directories: Object.values(this.paths) },
     );
     this.bundles = new ContainerBundles({ ...dependencies, oci: this.oci }, this.paths);
+    this.subpaths = new SubpathPins(join(options.execRoot, 'subpaths'));
     this.execs = new ExecSessions({
       ...dependencies,
       oci: this.oci,
@@ -120,7 +123,7 @@ export class ContainerRuntime implements Startable {
     for (const directory of [this.paths.bundles, this.paths.runs]) {
       await mkdir(directory, { recursive: true, mode: 0o700 });
     }
-    await Promise.all([this.exits.start(), this.oci.open()]);
+    await Promise.all([this.exits.start(), this.oci.open(), this.subpaths.clear()]);
     this.logs.start();
     this.running = true;
     for (const id of await entriesOf(this.paths.bundles)) {
@@ -194,12 +197,12 @@ export class ContainerRuntime implements Startable {
       if (before !== undefined) {
         await this.logs.begin(state);
       }
-      const located = await this.bundles.locate({
-        ...desired,
-        spec: withUlimits(desired.spec, this.ulimits),
+      const spec = withUlimits(desired.spec, this.ulimits);
+      const made = await this.subpaths.during(desired.mounts, async (mounts) => {
+        const located = await this.bundles.locate({ ...desired, spec, mounts });
+        const root = await this.bundles.layOut(located, state);
+        return this.slots.run(() => this.bundles.create(located, state, root));
       });
-      const root = await this.bundles.layOut(located, state);
-      const made = await this.slots.run(() => this.bundles.create(located, state, root));
       const { states, logs, outlets } = this;
       await allEnded([states.update(made.state), logs.watch(state), outlets.created(made.state)]);
       return made.warnings;

@@ -142,6 +142,7 @@ async function volumeMount(
   }
   return {
     ...volumeAt(source, mount),
+    ...(source !== volume.mountpoint && { volumeRoot: volume.mountpoint }),
     ...(!(mount.volume?.noCopy ?? false) && {
       fill: (directory: string) => volumes.copyUp(name, source, directory, signal),
     }),

@@ -3,7 +3,7 @@ import { eachOf } from '../../shared/async/each_of.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
-import { treeSize } from '../kernel/files/tree_size.ts';
+import { liveTreeSize } from '../kernel/files/tree_size.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 
 /** A person waits for the list. */
@@ -22,7 +22,9 @@ export async function dataSizes(
   const sizes = new Map<string, number | undefined>();
   const late = new AbortController();
   const measure = async (name: string) =>
-    isFolder(name) ? treeSize(name, late.signal) : volumes.sizeOf(await volumes.inspect(name), late.signal);
+    isFolder(name)
+      ? liveTreeSize(name, late.signal)
+      : volumes.sizeOf(await volumes.inspect(name), late.signal);
   const all = eachOf(names, TREES_AT_ONCE, late.signal, async (name) => {
     sizes.set(name, await measure(name).catch(() => undefined));
   });

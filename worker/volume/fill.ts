@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
+import { withoutLinks } from '../kernel/mounts/linkless.ts';
 import { copyTree } from './copy_tree.ts';
 
 /**
@@ -18,7 +19,7 @@ export type Filled = 'filled' | 'not-needed' | 'not-permitted';
 
 /**
  * Copies the files, and the owner and mode of the directory.
- * @param target the volume's mountpoint, or a directory below it
+ * @param target from `withPinnedPlace`
  * @param source directory on this host, already resolved inside the image's root
  * @throws SkeinError `volume-not-filled`, or the signal's reason
  */
@@ -28,19 +29,30 @@ export async function fill(
   source: string,
   signal: AbortSignal,
 ): Promise<Filled> {
-  const copy = join(target, `${COPYING}${hostname()}`);
   try {
-    if (!(await makeRoom(target, source, copy))) {
+    if (!(await isDirectory(source)) || !(await isEmpty(target))) {
       return 'not-needed';
     }
-    await copyTree(clock, source, copy, signal);
-    await moveInto(target, copy);
+    // A container that uses the volume can replace the copy, or a part of it, by a link.
+    await withoutLinks(target, (linkless) => copyInto(clock, linkless, source, signal));
     return 'filled';
   } catch (error) {
     if (hasErrno(error, 'EROFS', 'EACCES', 'EPERM')) {
       return 'not-permitted';
     }
     throw error;
+  }
+}
+
+async function copyInto(clock: Clock, target: string, source: string, signal: AbortSignal): Promise<void> {
+  const copy = join(target, `${COPYING}${hostname()}`);
+  try {
+    const { uid, gid } = await stat(source);
+    await rm(copy, { recursive: true, force: true });
+    await mkdir(copy);
+    await chown(copy, uid, gid);
+    await copyTree(clock, source, copy, signal);
+    await moveInto(target, copy);
   } finally {
     await rm(copy, { recursive: true, force: true }).catch((error: unknown) => {
       if (!hasErrno(error, 'EROFS', 'EACCES', 'EPERM')) {
@@ -48,18 +60,6 @@ export async function fill(
       }
     });
   }
-}
-
-/** Creates the directory for the copy. Returns false if the volume has files, or if the image has none. */
-async function makeRoom(target: string, source: string, copy: string): Promise<boolean> {
-  if (!(await isEmpty(target)) || !(await isDirectory(source))) {
-    return false;
-  }
-  const { uid, gid } = await stat(source);
-  await rm(copy, { recursive: true, force: true });
-  await mkdir(copy);
-  await chown(copy, uid, gid);
-  return true;
 }
 
 export async function isEmpty(directory: string): Promise<boolean> {

@@ -16,7 +16,7 @@ import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
-import { treeSize } from '../kernel/files/tree_size.ts';
+import { liveTreeSize } from '../kernel/files/tree_size.ts';
 import type { CreateVolume, LocalVolume, PrunedVolumes, VolumeUser } from './api.ts';
 import {
   badVolume,
@@ -29,6 +29,7 @@ import {
 import { fill } from './fill.ts';
 import { isKept } from './marks/kept.ts';
 import { Mounter } from './mounter.ts';
+import { withPinnedPlace } from './pinned_place.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
@@ -254,7 +255,7 @@ export class LocalVolumes {
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
   async sizeOf({ mountpoint, options }: LocalVolume, signal?: AbortSignal): Promise<number | undefined> {
-    return readVolumeOptions(options).fileSystem === undefined ? treeSize(mountpoint, signal) : undefined;
+    return readVolumeOptions(options).fileSystem === undefined ? liveTreeSize(mountpoint, signal) : undefined;
   }
 
   /** Removes the volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
@@ -347,8 +348,11 @@ export class LocalVolumes {
    * @throws SkeinError `volume-not-filled`, or the signal's reason
    */
   async copyUp(name: string, target: string, source: string, signal: AbortSignal): Promise<void> {
+    const { mountpoint } = await this.inspect(name);
     // Two containers may start with the same new volume. The second one then finds it filled.
-    const filled = await this.copies.run(name, () => fill(this.clock, target, source, signal));
+    const filled = await this.copies.run(name, () =>
+      withPinnedPlace(mountpoint, target, (pinned) => fill(this.clock, pinned, source, signal)),
+    );
     if (filled === 'not-permitted') {
       this.log.warn(
         { volume: name },

@@ -2,7 +2,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { childResult } from '../kernel/process/child_result.ts';
-import { spawnProcess } from '../kernel/process/spawn.ts';
+import { type SpawnRequest, spawnProcess } from '../kernel/process/spawn.ts';
 
 const TEXT_MAX_BYTES = 2000;
 
@@ -13,18 +13,19 @@ const TEXT_MAX_BYTES = 2000;
 export async function runTool(
   clock: Clock,
   command: readonly [file: string, ...args: string[]],
-  options: {
+  options: Pick<SpawnRequest, 'view'> & {
     readonly timeoutMs: number;
     readonly signal: AbortSignal;
     readonly onStart?: (pid: number) => void;
   },
 ): Promise<string> {
-  const { timeoutMs, signal } = options;
+  const { timeoutMs, signal, view } = options;
   signal.throwIfAborted();
   const [file, ...args] = command;
   const child = spawnProcess({
     file,
     args,
+    view,
     env: { PATH: process.env['PATH'] ?? '/usr/sbin:/usr/bin:/sbin:/bin' },
     readFrom: [1, 2],
   });

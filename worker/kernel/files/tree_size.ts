@@ -2,6 +2,7 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { withoutLinks } from '../mounts/linkless.ts';
 
 /** Files checked at the same time. All file calls of this process share a few threads. */
 const BATCH = 16;
@@ -32,6 +33,11 @@ export async function treeSize(root: string, signal?: AbortSignal): Promise<numb
   return bytes;
 }
 
+/** Like `treeSize`, for a directory in which a container may replace a folder by a link meanwhile. */
+export function liveTreeSize(root: string, signal?: AbortSignal): Promise<number> {
+  return withoutLinks(root, (path) => treeSize(path, signal)).catch((error: unknown) => gone(error, 0));
+}
+
 /** A directory that was removed meanwhile counts as empty. */
 async function entries(folder: string): Promise<readonly string[]> {
   return readdir(folder).catch((error: unknown) => gone(error, []));
@@ -42,7 +48,7 @@ async function statOf(path: string) {
 }
 
 function gone<T>(error: unknown, instead: T): T {
-  if (hasErrno(error, 'ENOENT', 'ENOTDIR')) {
+  if (hasErrno(error, 'ENOENT', 'ENOTDIR', 'ELOOP')) {
     return instead;
   }
   throw error;

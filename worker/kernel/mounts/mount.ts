@@ -21,10 +21,14 @@ export const MS = {
 /** Flags of umount2(2). */
 export const MNT = { DETACH: 2, UMOUNT_NOFOLLOW: 8 } as const;
 
+/** Attributes of mount_setattr(2). */
+export const MOUNT_ATTR = { NODEV: 0x4, IDMAP: 0x100000, NOSYMFOLLOW: 0x200000 } as const;
+
 /** The same on all architectures. */
-const SYS = { OPEN_TREE: 428, MOVE_MOUNT: 429 } as const;
+const SYS = { OPEN_TREE: 428, MOVE_MOUNT: 429, MOUNT_SETATTR: 442 } as const;
 /** From linux/mount.h and linux/fcntl.h. */
 const AT_FDCWD = -100;
+const AT_EMPTY_PATH = 0x1000;
 const AT_RECURSIVE = 0x8000;
 const OPEN_TREE_CLONE_CLOEXEC = 0x80001;
 const MOVE_MOUNT_F_EMPTY_PATH = 4;
@@ -44,6 +48,28 @@ export function mount(source: string, target: string, type: string, flags = 0, d
 export function cloneMount(source: string, { isRecursive }: { readonly isRecursive: boolean }): number {
   const flags = OPEN_TREE_CLONE_CLOEXEC | (isRecursive ? AT_RECURSIVE : 0);
   return check(raw.openTree(SYS.OPEN_TREE, AT_FDCWD, source, flags), 'open_tree', source);
+}
+
+/**
+ * Adds attributes to all mounts of a tree, and makes them private.
+ * @param tree from `cloneMount`
+ * @param userNamespace a descriptor, for `MOUNT_ATTR.IDMAP`
+ */
+export function setMountAttributes(
+  tree: number,
+  { set, userNamespace = 0 }: { readonly set: number; readonly userNamespace?: number },
+): void {
+  const fields = BigUint64Array.from([set, 0, MS.PRIVATE, userNamespace], BigInt);
+  const bytes = new Uint8Array(fields.buffer);
+  const result = raw.mountSetattr(
+    SYS.MOUNT_SETATTR,
+    tree,
+    '',
+    AT_EMPTY_PATH | AT_RECURSIVE,
+    bytes,
+    bytes.length,
+  );
+  check(result, 'mount_setattr', 'a new mount');
 }
 
 /** @param tree from `cloneMount` */

@@ -40,9 +40,57 @@ export function openRootOf(namespace: number): number {
   }
 }
 
-/** For helper processes: what they mount from now on ends with them, even if they are killed. */
+/** What the thread mounts from now on ends with the last user of the new namespace, even if that is killed. */
 export function enterOwnMounts(): void {
   copyOwnMounts();
   // File systems that this host unmounts go here too. Mounts that are made here stay here.
   mount('none', '/', '', MS.REC | MS.SLAVE);
+}
+
+/** The mount namespace, root and working directory that the calling thread has when it makes this object. */
+export class MountView {
+  readonly namespace = openOwnMounts();
+  private readonly root = openSync('/', O_PATH);
+  private readonly workingDirectory = openSync('.', O_PATH);
+
+  /** Runs synchronous work that enters another namespace, and brings the thread back. */
+  static andBack<T>(work: () => T): T {
+    const home = new MountView();
+    try {
+      return work();
+    } finally {
+      home.comeBack();
+      home.close();
+    }
+  }
+
+  /** Runs synchronous work with these mounts. */
+  visit<T>(work: () => T): T {
+    return MountView.andBack(() => {
+      this.enter();
+      return work();
+    });
+  }
+
+  /** If the thread cannot return, the process ends, because all later work would see the wrong files. */
+  comeBack(): void {
+    try {
+      this.enter();
+    } catch {
+      process.stderr.write('skeind: cannot return to its own mount namespace; stopping\n');
+      process.abort();
+    }
+  }
+
+  close(): void {
+    [this.namespace, this.root, this.workingDirectory].forEach(closeSync);
+  }
+
+  private enter(): void {
+    enterMounts(this.namespace);
+    check(raw.fchdir(this.root), 'fchdir', 'root directory');
+    check(raw.chroot('.'), 'chroot', 'root directory');
+    // After a failure the thread stays in the root directory, which is as good for absolute paths.
+    raw.fchdir(this.workingDirectory);
+  }
 }

@@ -1,22 +1,16 @@
 // A mount namespace with only a few mounts of the host. A child process can get a copy of it, in which the same paths lead
 // to the same files. The calling thread enters it for a moment, and the other threads stay where they are. Needs Linux 5.2.
-import { closeSync, openSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, raw } from '../../../shared/system_calls/libc.ts';
 import { attachMount, cloneMount, MNT, MS, mount, umount2 } from './mount.ts';
-import { copyOwnMounts, enterMounts, openOwnMounts } from './mount_namespace.ts';
-import { O_PATH } from '../../../shared/system_calls/open_file.ts';
+import { copyOwnMounts, enterMounts, MountView, openOwnMounts } from './mount_namespace.ts';
 
 /** Any directory can hold the new root for a moment. Each host has this one. */
 const STAGE = '/sys';
 
 export class MountTemplate {
-  /** Descriptors of where the thread comes from. Entering a namespace also changes both directories. */
-  private readonly home = {
-    namespace: openOwnMounts(),
-    root: openSync('/', O_PATH),
-    workingDirectory: openSync('.', O_PATH),
-  };
+  private readonly home = new MountView();
   private readonly namespace: number;
 
   /**
@@ -36,7 +30,7 @@ export class MountTemplate {
         return openOwnMounts();
       });
     } catch (error) {
-      Object.values(this.home).forEach(closeSync);
+      this.home.close();
       throw error;
     }
   }
@@ -66,7 +60,8 @@ export class MountTemplate {
   }
 
   close(): void {
-    [this.namespace, ...Object.values(this.home)].forEach(closeSync);
+    closeSync(this.namespace);
+    this.home.close();
   }
 
   private inCopyOf<T>(namespace: number, work: () => T): T {
@@ -75,22 +70,8 @@ export class MountTemplate {
       copyOwnMounts();
       return work();
     } finally {
-      this.returnHome();
+      this.home.comeBack();
     }
-  }
-
-  /** If the thread cannot return, the process ends, because all later work would see the wrong files. */
-  private returnHome(): void {
-    try {
-      enterMounts(this.home.namespace);
-      check(raw.fchdir(this.home.root), 'fchdir', 'root directory');
-      check(raw.chroot('.'), 'chroot', 'root directory');
-    } catch {
-      process.stderr.write('skeind: cannot return to its own mount namespace; stopping\n');
-      process.abort();
-    }
-    // After a failure the thread stays in the root directory, which is as good for absolute paths.
-    raw.fchdir(this.home.workingDirectory);
   }
 }
 

@@ -7,6 +7,7 @@ import { assert } from '../../../shared/errors.ts';
 import { once } from '../../../shared/once.ts';
 import { kernelError } from '../../../shared/system_calls/errors.ts';
 import { check, raw, rawSpawn } from '../../../shared/system_calls/libc.ts';
+import type { MountView } from '../mounts/mount_namespace.ts';
 
 /** From fcntl.h and spawn.h. */
 const O_RDWR = 2;
@@ -32,6 +33,8 @@ export interface SpawnRequest {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd?: string;
+  /** Absent: the child has the mounts of this process. */
+  readonly view?: MountView | undefined;
   /** Descriptors of the child that this process reads from. Standard streams that are not named here are /dev/null. */
   readonly readFrom?: readonly number[];
   /** Descriptors of the child that this process writes to. */
@@ -82,7 +85,7 @@ export function spawnProcess(request: SpawnRequest): SpawnedProcess {
     for (const childFd of request.writeTo ?? []) {
       pipes.push(openPipe(childFd, false));
     }
-    pid = start(request, pipes);
+    pid = request.view?.visit(() => start(request, pipes)) ?? start(request, pipes);
   } catch (error) {
     for (const { ours } of pipes) {
       closeSync(ours);

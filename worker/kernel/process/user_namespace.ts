@@ -9,7 +9,7 @@ import { assert, SkeinError } from '../../../shared/errors.ts';
 import { killWhenAborted } from './child_result.ts';
 import { type IdMap, USUAL_IDS } from '../../../shared/system_calls/id_map.ts';
 import { check, raw } from '../../../shared/system_calls/libc.ts';
-import { attachMount, cloneMount, MS } from '../mounts/mount.ts';
+import { attachMount, cloneMount, MOUNT_ATTR, setMountAttributes } from '../mounts/mount.ts';
 import { spawnProcess, textOf } from './spawn.ts';
 
 /** The child needs a few milliseconds. */
@@ -19,11 +19,7 @@ const ERROR_MAX_BYTES = 1_000;
 const WAITING = ['sh', '-c', 'echo; read line'];
 const ENVIRONMENT = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
 
-/** The same on all architectures. */
-const SYS_MOUNT_SETATTR = 442;
-/** From linux/mount.h, linux/fcntl.h, linux/prctl.h and linux/securebits.h. */
-const AT_EMPTY_PATH = 0x1000;
-const MOUNT_ATTR_IDMAP = 0x100000n;
+/** From linux/prctl.h and linux/securebits.h. */
 const PR_SET_SECUREBITS = 28;
 const SECBIT_NO_SETUID_FIXUP = 4;
 
@@ -71,14 +67,7 @@ export async function idMapOf(directory: string): Promise<IdMap | undefined> {
 export function mountMapped(source: string, target: string, namespace: FileHandle): void {
   const tree = cloneMount(source, { isRecursive: false });
   try {
-    const attributes = new Uint8Array(
-      BigUint64Array.of(MOUNT_ATTR_IDMAP, 0n, BigInt(MS.PRIVATE), BigInt(namespace.fd)).buffer,
-    );
-    check(
-      raw.mountSetattr(SYS_MOUNT_SETATTR, tree, '', AT_EMPTY_PATH, attributes, attributes.length),
-      'mount_setattr',
-      source,
-    );
+    setMountAttributes(tree, { set: MOUNT_ATTR.IDMAP, userNamespace: namespace.fd });
     attachMount(tree, target);
   } finally {
     closeSync(tree);

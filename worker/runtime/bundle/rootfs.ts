@@ -1,7 +1,7 @@
 // A container's root file system: an overlay of the image's layers and a writable directory. Symbolic links of an image never
 // lead out of it.
 import { constants } from 'node:fs';
-import { lstat, mkdir, open, readlink, rm, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, open, readlink, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { MNT, mount, unmountAside } from '../../kernel/mounts/mount.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -77,6 +77,12 @@ function mountOverlay(target: string, options: string, isVolatile: boolean): voi
     }
     mountOverlay(target, options, false);
   }
+}
+
+/** Creates an empty directory or file on which the source can be mounted. @returns the path */
+export async function mountPoint(source: string, path: string): Promise<string> {
+  await ((await stat(source)).isDirectory() ? mkdir(path) : writeFile(path, ''));
+  return path;
 }
 
 /** Unmounts a path if something is mounted there. A busy file system is detached, and ends with its last user. */

@@ -10,7 +10,6 @@ import {
   realpath,
   rm,
   stat,
-  writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
@@ -28,7 +27,7 @@ import {
   pathForOthers,
 } from '../../kernel/process/user_namespace.ts';
 import type { DesiredContainer } from '../api.ts';
-import { mountRoot, unmountIfMounted } from '../bundle/rootfs.ts';
+import { mountPoint, mountRoot, unmountIfMounted } from '../bundle/rootfs.ts';
 import { badSpec } from '../errors.ts';
 import type { OciMount, OciSpec } from '../spec/oci_spec.ts';
 import { findIdMap } from './subordinate_ids.ts';
@@ -122,7 +121,7 @@ export class UserRemap {
     for (const [at, one] of spec.mounts.entries()) {
       mounts.push(
         one.type === 'bind' && one.source !== undefined
-          ? { ...one, source: await this.offer(one.source, join(stage, String(at))) }
+          ? { ...one, source: await this.offer(desired, one.source, join(stage, String(at))) }
           : one,
       );
     }
@@ -173,19 +172,19 @@ export class UserRemap {
    * the overlays of `RUN --mount` and of mounted images, which cannot be id-mapped.
    * @returns where the runtime finds the source
    */
-  private async offer(given: string, point: string): Promise<string> {
-    // By a descriptor, because another container can replace a part of a volume by a link meanwhile.
+  private async offer({ mounts }: DesiredContainer, given: string, point: string): Promise<string> {
     const file = await open(given, O_PATH);
     try {
-      return (await this.offerOpen(pathOfOpen(file.fd), point)) ?? given;
+      const source = pathOfOpen(file.fd);
+      const path = mounts.find((one) => one.source === given)?.pinnedFrom ?? (await readlink(source));
+      return (await this.offerOpen(source, path, point)) ?? given;
     } finally {
       await file.close();
     }
   }
 
-  private async offerOpen(source: string, point: string): Promise<string | undefined> {
+  private async offerOpen(source: string, path: string, point: string): Promise<string | undefined> {
     const { root, execRoot, map } = this.options;
-    const path = await readlink(source);
     const isIn = (base: string, ...folders: readonly string[]) =>
       folders.some((name) => path.startsWith(join(base, name, '/')));
     if (isIn(execRoot, 'containers', 'build')) {
@@ -222,9 +221,4 @@ export class UserRemap {
 
 async function isOnMount(path: string, folder: string): Promise<boolean> {
   return (await mountsBelow(folder)).some((point) => `${path}/`.startsWith(`${point}/`));
-}
-
-async function mountPoint(source: string, path: string): Promise<string> {
-  await ((await stat(source)).isDirectory() ? mkdir(path) : writeFile(path, ''));
-  return path;
 }

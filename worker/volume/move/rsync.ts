@@ -9,6 +9,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { assert } from '../../../shared/errors.ts';
 import type { Pass } from '../../../shared/protocol/move_steps.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { withLinklessView } from '../../kernel/mounts/linkless.ts';
 import { killWhenAborted } from '../../kernel/process/child_result.ts';
 import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../../kernel/process/spawn.ts';
 import { RECEIPT_FILE } from '../shipped/receive.ts';
@@ -61,14 +62,20 @@ export function changedAfter(epochMs: number): readonly string[] {
 }
 
 /** @returns false if some files did not arrive, which only a pass beside the writers may do */
-export function send(
+export function send(end: RsyncEnd, pass: Pass): Promise<boolean> {
+  // rsync opens files by path, long after it has listed them.
+  return withLinklessView([end.folder], end.signal, (view) => sendIn(view, end, pass));
+}
+
+function sendIn(
+  view: SpawnRequest['view'],
   { folder, stream, signal }: RsyncEnd,
   { since, isFinal, isReceipt }: Pass,
 ): Promise<boolean> {
   return withChildren(signal, async (start) => {
     const files = isReceipt ? ['--ignore-times', join(folder, '..', RECEIPT_FILE)] : ['./'];
     const args = [...SEND, ...(since === 0 ? ['--delete'] : LISTED), ...files, 'target::volume/'];
-    const rsync = start({ file: 'rsync', args, cwd: folder, readFrom: [2, 4], writeTo: [0, 3] });
+    const rsync = start({ file: 'rsync', args, view, cwd: folder, readFrom: [2, 4], writeTo: [0, 3] });
     const changed = [
       '.',
       '-ignore_readdir_race',

@@ -10,6 +10,7 @@ import { systemClock as clock } from '../../../shared/clock.ts';
 import { silentLogger as log } from '../../../shared/log.ts';
 import { checkedOffer } from '../../../shared/move_offer.ts';
 import { attributesOf, setAttribute } from '../../../shared/system_calls/open_file.ts';
+import { folderWithMarker, swapCommand, wrapProgram } from '../../../test/support/link_swap.ts';
 import { limitDirectory } from '../../kernel/files/quota.ts';
 import { LocalVolumes } from '../local_volumes.ts';
 import { VolumeMoves } from './volume_moves.ts';
@@ -98,6 +99,16 @@ describe.runIf(able)('the steps of a move', () => {
     expect(Number(to.sh('stat -c %b holes'))).toBeLessThan(100);
     expect(attributesOf(join(to.folder(), 'row'))).toEqual(attributesOf(join(from.folder(), 'row')));
     expect(await nodeAt(to.root).volumes.list()).toMatchObject([DATA]);
+  });
+
+  it('bring no file of the host if a listed folder is replaced by a link', async () => {
+    await begin();
+    const sub = folderWithMarker(join(from.folder(), 'sub'), 'inside');
+    const outside = folderWithMarker(join(directory, 'outside'), 'outside');
+    const list = join(directory, 'list');
+    wrapProgram(directory, 'find', `$real "$@" > '${list}'; ${swapCommand(sub, outside)}; cat '${list}'`);
+    await expect(copy(1)).rejects.toThrow('rsync failed');
+    expect(spawnSync('grep', ['-rl', 'outside', to.root], { encoding: 'utf8' }).stdout).toBe('');
   });
 
   it('bring a write of equal size in the same second', async () => {

@@ -1,11 +1,12 @@
 // Reads what files contain, in a form that can be compared and stored. Paths have one character for each byte.
 import { createHash } from 'node:crypto';
 import { constants, type Stats } from 'node:fs';
-import { lstat, open, readdir, readlink } from 'node:fs/promises';
+import { open, readdir, readlink } from 'node:fs/promises';
 import { fileContent, type FileList, linkContent } from '../../../shared/api/shipped_files.ts';
 import { eachOf } from '../../../shared/async/each_of.ts';
 import { bytesOf } from '../../../shared/file_tree/names.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { O_PATH, pathOfOpen } from '../../../shared/system_calls/open_file.ts';
 
 export const FOLDER = 'folder';
 export const FILES_AT_ONCE = 8;
@@ -24,9 +25,15 @@ export type FileStates = ReadonlyMap<string, FileState>;
 /** Follows no link in the last name. Undefined if nothing is there. */
 export async function stateOf(path: Buffer): Promise<FileState | undefined> {
   try {
-    const status = await lstat(path);
-    const { mode, uid, gid } = status;
-    return { content: await contentOf(path, status), mode: mode & 0o7777, uid, gid };
+    // Pinned first, because a container may put a device in the place of a file.
+    const pinned = await open(path, O_PATH | constants.O_NOFOLLOW);
+    try {
+      const status = await pinned.stat();
+      const { mode, uid, gid } = status;
+      return { content: await contentOf(path, pinned.fd, status), mode: mode & 0o7777, uid, gid };
+    } finally {
+      await pinned.close();
+    }
   } catch (error) {
     if (hasErrno(error, 'ENOENT')) {
       return undefined;
@@ -35,14 +42,14 @@ export async function stateOf(path: Buffer): Promise<FileState | undefined> {
   }
 }
 
-async function contentOf(path: Buffer, status: Stats): Promise<string> {
+async function contentOf(path: Buffer, pinned: number, status: Stats): Promise<string> {
   if (status.isSymbolicLink()) {
     return linkContent(await readlink(path, 'latin1'));
   }
   if (!status.isFile()) {
     return status.isDirectory() ? FOLDER : 'special';
   }
-  const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const file = await open(pathOfOpen(pinned), constants.O_RDONLY | constants.O_NONBLOCK);
   const hash = createHash('sha256');
   for await (const chunk of file.createReadStream()) {
     hash.update(chunk);
