@@ -115,6 +115,9 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
       expect(await answers(way)).toEqual(['ours.print', 'ours.print', 'web']);
       await rig.apply(routes, { ...rest, tokens: [] });
       expect(await answers(way)).toEqual(['web', 308, 'web']);
+      expect(await rig.who('a.test/.well-known/acme-challenge/missing', way)).toBe('missing.print');
+      await rig.apply(routes, { thumbprint: '' });
+      expect(await rig.who('a.test/.well-known/acme-challenge/missing', way)).toBe(404);
     }
   });
 });

@@ -83,7 +83,7 @@ export async function echo(socket: WebSocket): Promise<string> {
 
 /**
  * Answers with its task's id. It holds `/hold` after one event. It gives no answer to `/close` and `/reset` once it has
- * read the request, and to `/cut` before it reads the body. It refuses the body of `/refuse`.
+ * read the request, and to `/cut` before it reads the body. It refuses the body of `/refuse`, and lacks `…/missing`.
  */
 class Replica implements ProxyReplica {
   readonly taskId: string;
@@ -111,6 +111,8 @@ class Replica implements ProxyReplica {
         if (seen.url === '/hold') {
           response.writeHead(200, { 'content-type': 'text/event-stream' }).write('data: 1\n\n');
           this.held.push(response);
+        } else if (seen.url.endsWith('/missing')) {
+          response.writeHead(404).end();
         } else if (seen.url === '/close') {
           incoming.socket.destroy();
         } else if (seen.url === '/reset') {
