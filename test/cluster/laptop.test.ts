@@ -76,7 +76,6 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
     await root(`access add preview --role deploy --stack shop-* --ssh-key ${laptop.home}/preview.pub`);
     await root('access allow shop domain=shop.test');
     await root('access allow shop-* domain=*.preview.test');
-    await root('access allow shop* image=web*');
   });
 
   it('the package has no dependency, no script and none of the calls of Linux', async () => {
