@@ -219,6 +219,8 @@ const ANSWERS: Answers = {
   'POST /volumes/prune': { json: { VolumesDeleted: ['data'], SpaceReclaimed: 2 } },
   'POST /networks/prune': { json: { NetworksDeleted: ['net'] } },
   'POST /skein/network/check': { json: [report] },
+  'GET /skein/access': { json: { Grants: [], Allowances: [] } },
+  'GET /skein/audit': { json: { Lines: [{ Who: 'ci' }], Warnings: [] } },
   'GET /skein/alerts': { json: { Channels: [], Alerts: [], Mutes: [] } },
   'POST /skein/doctor': { json: { Findings: [] } },
   'GET /skein/services/x/history': { json: [{ Version: 1, ...web.Spec }] },

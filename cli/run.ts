@@ -47,7 +47,11 @@ export async function run(words: readonly string[], environment: RunEnvironment)
   } catch (error) {
     // The usage of a command is the same for every cluster.
     const { stderr } = error instanceof UsageError ? environment : (advised?.context ?? environment);
-    return await report(error, found, { ...environment, stderr });
+    const code = await report(error, found, { ...environment, stderr });
+    if (advised?.context.api.hasGrant && (isCut(error) || (error instanceof Error && isCut(error.cause)))) {
+      stderr.write('A manager also cuts the connections of a grant that has ended or was removed.\n');
+    }
+    return code;
   } finally {
     advised?.finish();
   }
@@ -125,7 +129,7 @@ async function report(
     stdout.write(commandHelp(await found.command(), stdout.columns));
     return 0;
   }
-  if (error instanceof Error && 'code' in error && error.code === 'ECONNRESET') {
+  if (isCut(error)) {
     stderr.write(
       'the connection was lost before the answer was complete: skeind, or the node behind it, has stopped\n',
     );
@@ -142,4 +146,8 @@ async function report(
     stderr.write(`${error.message}${usage === undefined ? '' : `\n\nUsage:  skein ${usage}`}${more}\n`);
   }
   return error.exitCode;
+}
+
+function isCut(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ECONNRESET';
 }

@@ -388,6 +388,7 @@ export const ROOT: Group = {
     task: TASK,
     volume: VOLUME,
     ...CONTAINER_COMMANDS,
+    audit: leaf('List who has changed what, and who was refused', () => import('./access/audit.ts')),
     completion: leaf('Print the completion script of a shell', () => import('./completion/completion.ts')),
     create,
     doctor: leaf('Find what is wrong or will be, and say how to mend it', () => import('./system/doctor.ts')),

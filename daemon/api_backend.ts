@@ -37,6 +37,7 @@ export async function createApiBackend(
   return {
     node,
     accessBook: parts.accessBook,
+    auditFiles: parts.auditFiles,
     sshProblem,
     images,
     volumes,

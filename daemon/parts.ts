@@ -52,6 +52,7 @@ import { Backups } from './backup/backups.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
 import { AccessBook } from './access/access_book.ts';
+import { AuditFiles } from './access/audit_files.ts';
 import type { GrantSocketDependencies } from './access/grant_socket.ts';
 import { createSshAccess } from './access/ssh_access.ts';
 import type { SshKeys } from './access/ssh_keys.ts';
@@ -94,6 +95,7 @@ export interface DaemonParts {
   readonly events: EventBus;
   readonly accessBook: AccessBook;
   readonly sshKeys: SshKeys;
+  readonly auditFiles: AuditFiles;
   readonly images: LocalImageStore;
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
@@ -288,6 +290,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     { clock, random, log: log.child({ part: 'backup' }), node, runtime, volumes, marks, images },
     options,
   );
+  const auditFiles = new AuditFiles({ clock, log }, { directory: join(root, 'audit') });
   const { grantSocket, sshKeys } = createSshAccess(
     {
       clock,
@@ -317,6 +320,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     node,
     accessBook,
     sshKeys,
+    auditFiles,
     directChannels,
     sampler,
     unsentStates,
@@ -344,6 +348,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       proxy,
       node,
       backups,
+      { start: async () => undefined, stop: () => auditFiles.settled() },
       startOnly(() =>
         accessBook.catchUp(() => accessBook.standing === 'known' || !node.status().controlAvailable),
       ),

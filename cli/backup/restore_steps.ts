@@ -1,11 +1,14 @@
 // The two halves of the restore of a whole cluster. The other hosts join between them. Both may be repeated.
 import type { ListedBackup } from '../../shared/api/backups.ts';
+import { warnOfRestoredGrants } from '../access/restored_grants.ts';
 import type { Context } from '../context.ts';
 import { follow, operate } from './follow.ts';
 
 /** @returns the id of the backup */
 export async function restoreState(context: Context, request: object): Promise<string> {
-  return (await follow<ListedBackup>(context, 'restore-cluster', request)).ID;
+  const { ID } = await follow<ListedBackup>(context, 'restore-cluster', request);
+  await warnOfRestoredGrants(context);
+  return ID;
 }
 
 export async function restoreLostData(context: Context, moment: object): Promise<void> {

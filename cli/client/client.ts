@@ -4,7 +4,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { AS_HEADER } from '../../shared/api/access.ts';
+import { AS_HEADER, type OwnAccessJson, SSH_ACCOUNT } from '../../shared/api/access.ts';
 import { ERROR_CODE_HEADER } from '../../shared/api/error_code.ts';
 import { CliError, ConnectionError, messageOf } from '../errors.ts';
 import type { Address, Endpoint } from './host.ts';
@@ -14,6 +14,8 @@ import { connect, type Transport } from './transport.ts';
 const IDLE_LIMIT_MS = 120_000;
 /** The longest JSON answer; 100,000 tasks are about 200 MB. */
 const BODY_LIMIT_BYTES = 512 * 1024 * 1024;
+
+const OWN_ACCESS = '/skein/access/self';
 
 const CONTEXT_ADVICE = `
 To work on a cluster from this machine, name its managers:
@@ -68,6 +70,7 @@ export class Client {
   private target: Endpoint;
   private connecting: Promise<Line> | undefined;
   private line: Line | undefined;
+  private ownAccess: Promise<OwnAccessJson | undefined> | undefined;
 
   constructor(endpoint: Endpoint) {
     this.target = endpoint;
@@ -75,6 +78,12 @@ export class Client {
 
   get endpoint(): Endpoint {
     return this.target;
+  }
+
+  /** Whether the calls so far came with a grant. */
+  get hasGrant(): boolean {
+    const address = this.line?.address;
+    return this.target.as !== undefined || (address?.kind === 'ssh' && address.target.user === SSH_ACCOUNT);
   }
 
   /** Only before the first call, because a command stays with its daemon. */
@@ -196,8 +205,25 @@ export class Client {
     return explain(error, this.line?.address ?? this.target);
   }
 
+  /** An earlier daemon ignores the header of `--as`, and would act with all rights. */
+  private async requireRoles({ address }: Address): Promise<void> {
+    this.ownAccess ??= this.get<OwnAccessJson>(OWN_ACCESS).catch((error: unknown) => {
+      this.ownAccess = undefined;
+      if (error instanceof ApiError && error.status === 404) {
+        return undefined;
+      }
+      throw error;
+    });
+    if ((await this.ownAccess)?.Name !== this.endpoint.as) {
+      throw new CliError(`--as needs skein 1.2.0 or later at ${address}: upgrade it. Nothing was done`);
+    }
+  }
+
   private async begin(method: string, path: string, call: Call): Promise<ClientRequest> {
     const { address, transport } = await this.connected(call.signal);
+    if (this.endpoint.as !== undefined && path !== OWN_ACCESS) {
+      await this.requireRoles(address);
+    }
     const { http, options } = transport;
     const json = call.body === undefined ? undefined : JSON.stringify(call.body);
     return http.request({

@@ -1,4 +1,5 @@
 // skein swarm restore: a swarm from its backup, with this host as its only manager.
+import { warnOfRestoredGrants } from '../access/restored_grants.ts';
 import { ApiError } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
@@ -55,6 +56,7 @@ export const command = defineCommand({
       `Swarm restored: current node (${nodeId}) is its only manager.\n\n` +
         "The former managers are removed. Workers come back when they reach this address.\nTo add managers, run 'skein swarm join-token manager' and follow the instructions.\n",
     );
+    await warnOfRestoredGrants(context);
     return 0;
   },
 });

@@ -12,6 +12,9 @@ export const command = defineCommand({
   flags: {},
   args: { min: 0, max: 0 },
   async run({ api, stdin, stdout }) {
+    if (api.endpoint.as !== undefined) {
+      throw new CliError('dial-stdio passes requests on unread, so --as cannot limit them: leave it out');
+    }
     // A client that logs in here means this host, whichever context the account has chosen for its own commands.
     const endpoint =
       api.endpoint.source === 'current' ? parseAddress(DEFAULT_HOST, PLAIN_OPTIONS, {}) : api.endpoint;

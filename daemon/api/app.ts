@@ -12,7 +12,8 @@ import type { Logger } from '../../shared/log.ts';
 import { type Random, systemRandom } from '../../shared/random.ts';
 import { identify } from './access/caller.ts';
 import { Gate } from './access/gate.ts';
-import { logChanges } from './audit.ts';
+import { logChanges } from './audit/log_changes.ts';
+import { Recorder } from './audit/recorder.ts';
 import { httpStatus, nameFullDisk } from './errors.ts';
 import { Forwarder } from './remote/forwarder.ts';
 import { type Backend, ROUTE_GROUPS } from './routes.ts';
@@ -71,6 +72,7 @@ export async function buildApi(
       : fastify({ ...options, https: { ...tls, requestCert: true, rejectUnauthorized: true } });
   bodies(app);
   const { backend, log } = dependencies;
+  const recorder = new Recorder({ backend }, app);
   app.addHook('onRequest', (request, reply, done) => {
     reply.headers(dockerHeaders(backend.version));
     identify(request.raw, backend.accessBook);
@@ -87,6 +89,7 @@ export async function buildApi(
   );
   app.setNotFoundHandler((request, reply) => notFound(request, reply));
   const gate = new Gate({ backend }, app);
+  recorder.nameRemovals(app);
   const forwarder = forwards ? new Forwarder({ backend, log }, app) : undefined;
   const forward: Forwarder['forwardUpgrade'] | undefined =
     forwarder && ((upgrade) => forwarder.forwardUpgrade(upgrade));
@@ -99,6 +102,7 @@ export async function buildApi(
       { app, log },
       {
         serves,
+        follow: (upgrade, serve) => recorder.followUpgrade(upgrade, serve),
         admit: async (upgrade) => {
           identify(upgrade.request, backend.accessBook);
           return await gate.admitUpgrade(upgrade);

@@ -23,11 +23,10 @@ export function isFromManager({ socket }: IncomingMessage): boolean {
 }
 
 export function clientName(request: IncomingMessage): string {
-  const { socket, headers } = request;
-  const grant = callerOf(request)?.grant.spec.name;
-  if (grant !== undefined) {
-    return grant;
-  }
+  return callerOf(request)?.grant.spec.name ?? connectionName(request);
+}
+
+function connectionName({ socket, headers }: IncomingMessage): string {
   const managerId: unknown = Reflect.get(socket, MANAGER);
   if (typeof managerId === 'string') {
     // Managers of releases before 1.0.0 name nobody.
@@ -46,10 +45,14 @@ export function clientName(request: IncomingMessage): string {
 
 /** Like `clientName`, for the records that people read. It names a local user, and behind sudo the one who has logged in. */
 export function authorName(request: IncomingMessage): string {
-  const isLocal =
-    callerOf(request) === undefined && !isFromManager(request) && !(request.socket instanceof TLSSocket);
+  return callerOf(request)?.grant.spec.name ?? ownName(request);
+}
+
+/** Like `authorName`, whatever grant the client acts as. */
+export function ownName(request: IncomingMessage): string {
+  const isLocal = !isFromManager(request) && !(request.socket instanceof TLSSocket);
   const user = isLocal ? peerUser(request.socket) : undefined;
-  return user === undefined ? clientName(request) : userName(user.loginUid ?? user.uid);
+  return user === undefined ? connectionName(request) : userName(user.loginUid ?? user.uid);
 }
 
 /** A user of a directory service is not in the file, and keeps the number. */

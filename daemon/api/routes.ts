@@ -2,6 +2,8 @@
 import type { RouteGroup } from './route_group.ts';
 import { absentPartRoutes } from './system/absent_parts.ts';
 import { type AccessBackend, accessRoutes } from './access/grants.ts';
+import type { AuditBackend } from './audit/recorder.ts';
+import { auditRoutes } from './audit/routes.ts';
 import { adviceRoutes } from './swarm/advice.ts';
 import { archiveRoutes } from './containers/archive.ts';
 import { attachRoutes } from './containers/attach.ts';
@@ -63,6 +65,7 @@ export interface Backend
     ContainerStatsBackend,
     FigureBackend,
     BuildBackend,
+    AuditBackend,
     BackupBackend,
     ExecBackend,
     LogSearchBackend,
@@ -75,6 +78,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   diskUsageRoutes,
   doctorRoutes,
   accessRoutes,
+  auditRoutes,
   alertRoutes,
   dryRunRoutes,
   absentPartRoutes,

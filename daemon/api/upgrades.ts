@@ -37,11 +37,14 @@ interface UpgradeRoute {
   readonly serve: (upgrade: UpgradeRequest) => void | Promise<void>;
 }
 
+type Follow = (upgrade: RoutedUpgrade, serve: () => Promise<void>) => Promise<void>;
+
 export class Upgrades {
   private readonly log: Logger;
   private readonly serves: (path: string) => boolean;
   private readonly forward: ((upgrade: ForwardableUpgrade) => Promise<boolean>) | undefined;
   private readonly admit: (upgrade: RoutedUpgrade) => Promise<RoutedUpgrade>;
+  private readonly follow: Follow;
   private readonly routes: UpgradeRoute[] = [];
   private readonly sockets = new Set<Duplex>();
 
@@ -50,6 +53,8 @@ export class Upgrades {
     { app, log }: { readonly app: FastifyInstance; readonly log: Logger },
     options: {
       readonly serves: (path: string) => boolean;
+      /** Is told of each upgrade, and sees how it ends. */
+      readonly follow?: Follow;
       /** Runs before all else, and throws if the client may not make this call. Returns the call as it was checked. */
       readonly admit: (upgrade: RoutedUpgrade) => Promise<RoutedUpgrade>;
       /** Sends the connection to another node, if the call is about a container there. */
@@ -59,6 +64,7 @@ export class Upgrades {
     this.log = log;
     this.serves = options.serves;
     this.admit = options.admit;
+    this.follow = options.follow ?? ((_upgrade, serve) => serve());
     this.forward = options.forward;
     app.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.keep(socket);
@@ -101,14 +107,17 @@ export class Upgrades {
     const id = decoded(route?.path.exec(path)?.[1] ?? '');
     const query = new Query({ query: Object.fromEntries(new URLSearchParams(text)) });
     const pattern = route?.pattern ?? 'with this upgrade';
-    const upgrade = await this.admit({ request, socket, head, url, id, query, route: pattern });
-    if ((await this.forward?.(upgrade)) === true) {
-      return;
-    }
-    if (route === undefined || !this.serves(path)) {
-      throw notImplemented(`an upgraded connection for ${method} ${url}`);
-    }
-    await route.serve(upgrade);
+    const asked = { request, socket, head, url, id, query, route: pattern };
+    await this.follow(asked, async () => {
+      const upgrade = await this.admit(asked);
+      if ((await this.forward?.(upgrade)) === true) {
+        return;
+      }
+      if (route === undefined || !this.serves(path)) {
+        throw notImplemented(`an upgraded connection for ${method} ${url}`);
+      }
+      await route.serve(upgrade);
+    });
   }
 }
 

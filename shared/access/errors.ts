@@ -3,6 +3,17 @@ import type { Role } from '../api/access.ts';
 import { SkeinError } from '../errors.ts';
 import type { Allowance, GrantSpec } from '../model/access.ts';
 
+/** The codes with which a grant is refused. The audit keeps their messages, so these must hold no secret. */
+export const REFUSALS: readonly string[] = [
+  'grant-ended',
+  'hidden-parts',
+  'needs-allowance',
+  'needs-role',
+  'outside-stacks',
+  'roles-need-upgrade',
+  'too-many-connections',
+];
+
 /** @param name empty if it is not known any more */
 export function grantEnded(name: string): SkeinError {
   const grant = name === '' ? 'the grant' : `grant ${name}`;

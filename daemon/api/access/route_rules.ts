@@ -52,6 +52,8 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
 
   'GET /skein/access/self': view('cluster'),
   'GET /skein/access': ADMIN,
+  'GET /skein/audit': ADMIN,
+  'POST /skein/audit/node': ADMIN,
   'POST /skein/access/grants': ADMIN,
   'DELETE /skein/access/grants/:name': ADMIN,
   'POST /skein/access/allowances': ADMIN,

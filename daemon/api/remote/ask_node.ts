@@ -18,6 +18,7 @@ export async function askNode(
   path: string,
   question: object | undefined,
   signal: AbortSignal,
+  maxBytes = MAX_ANSWER_BYTES,
 ): Promise<unknown> {
   try {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -39,8 +40,8 @@ export async function askNode(
     for await (const chunk of answer) {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > MAX_ANSWER_BYTES) {
-        throw new Error(`its answer has more than ${MAX_ANSWER_BYTES} bytes`);
+      if (bytes > maxBytes) {
+        throw new Error(`its answer has more than ${maxBytes} bytes`);
       }
     }
     return JSON.parse(Buffer.concat(chunks).toString());

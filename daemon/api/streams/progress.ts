@@ -4,6 +4,7 @@ import type { FastifyReply } from 'fastify';
 import { readableMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { AsyncQueue } from '../../../shared/async/queue.ts';
+import { noteError } from '../audit/call_error.ts';
 import { sendStream } from './streaming.ts';
 
 /** Lines waiting for a slow client; more is a client that does not read. */
@@ -33,6 +34,7 @@ export async function answerWithProgress(
       if (!begun) {
         throw error;
       }
+      noteError(reply.request.raw, error);
       send(failureLine(error));
     })
     .finally(() => lines.close());

@@ -26,6 +26,7 @@ import { createRoot } from '../../../shared/identity/signing.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { LogMessage, LogService } from '../../../shared/protocol/logs.ts';
 import { AccessBook } from '../../../daemon/access/access_book.ts';
+import { AuditFiles } from '../../../daemon/access/audit_files.ts';
 import { AccessFeed } from '../../../manager/access/feed.ts';
 import { AccessCalls } from '../../../manager/access/service.ts';
 import type { GrantSpec } from '../../../shared/model/access.ts';
@@ -286,6 +287,7 @@ export async function apiBed(
     close: async () => {
       closing.abort();
       await app.close();
+      await backend.auditFiles.settled();
       rmSync(directory, { recursive: true, force: true });
     },
   };
@@ -341,6 +343,7 @@ function backendOf(
   return {
     node: simulated,
     accessBook: new AccessBook({ clock: systemClock, log: silentLogger }),
+    auditFiles: new AuditFiles({ clock: systemClock, log: silentLogger }, { directory: join(root, 'audit') }),
     sshProblem: async () => undefined,
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
