@@ -32,6 +32,7 @@ const LONGER = files([
 ]).concat(
   'daemon/api/containers/container_create.test.ts',
   'worker/backup/restore_data.test.ts',
+  'test/install/access.test.ts',
   'test/install/debian.test.ts',
   'test/install/cluster_up.test.ts',
   'test/install/move_from_swarm.test.ts',

@@ -3,6 +3,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import { SSH_ACCOUNT } from '../../shared/api/access.ts';
 import { ConnectionError } from '../errors.ts';
 
 export interface SshTarget {
@@ -22,6 +23,7 @@ const EXIT_SSH = 255;
 const EXIT_NOT_FOUND = 127;
 /** Characters that are kept of what ssh says. */
 const SAID_MAX = 1_000;
+const UNKNOWN_KEY = ' No grant there has your key: it may have been removed, or the host is no manager.';
 
 /** The host stands behind `--`, so it is never taken for an option. */
 export function destinationArguments({ user, host, port }: SshTarget): readonly string[] {
@@ -51,12 +53,14 @@ export function sshArguments(target: SshTarget): readonly string[] {
 /** A connection to the daemon. Its error says what ssh said. Node's HTTP client uses it like a socket. */
 export class SshConnection extends Duplex {
   private readonly host: string;
+  private readonly isGrant: boolean;
   private readonly child: ChildProcessWithoutNullStreams;
   private said = '';
 
   constructor(target: SshTarget, dial: Dial = () => spawn('ssh', sshArguments(target))) {
     super();
     this.host = target.host;
+    this.isGrant = target.user === SSH_ACCOUNT;
     this.child = dial();
     const { stdin, stdout, stderr } = this.child;
     stdout.on('data', (chunk: Buffer) => {
@@ -145,7 +149,8 @@ export class SshConnection extends Duplex {
       );
     } else {
       const reason = code === EXIT_SSH ? `cannot reach ${this.host} by ssh` : `on ${this.host}`;
-      this.destroy(new ConnectionError(`${reason}: ${said}`));
+      const advice = this.isGrant && said.includes('Permission denied') ? UNKNOWN_KEY : '';
+      this.destroy(new ConnectionError(`${reason}: ${said}${advice}`));
     }
   }
 }

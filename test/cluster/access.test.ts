@@ -100,7 +100,25 @@ describe.skipIf(!hasSshd || docker === undefined)('grants by ssh', () => {
     await expect.poll(() => events.text).toContain('service create');
     await root('access rm ci');
     await Promise.all([...streams, events].map(({ ended }) => ended));
-    expect((await ci.skein('h2', ['service', 'ls'], mayFail)).stderr).toContain('Permission denied');
+    expect(streams[0]?.text).toContain('a grant that has ended or was removed');
+    expect((await ci.skein('h2', ['service', 'ls'], mayFail)).stderr).toContain('may have been removed');
+  });
+
+  it('the audit has the calls to both managers, under the names of their users and objects', async () => {
+    const format = '{{.Manager}},{{.Who}},{{.As}},{{.Action}},{{.Object}},{{.Outcome}}';
+    await ana.skein('h2', ['--as', 'ana', 'node', 'update', '--label-add=a=b', 'h1']);
+    const { stdout } = await ana.skein('h2', ['audit', '--format', format]);
+    expect(stdout.replace(/shop_web\.1\.\w+/g, 'task').split('\n')).toEqual(
+      expect.arrayContaining([
+        'h1,ana,,service create,shop_web,done',
+        'h1,ci,,exec,task,done',
+        'h2,ci,,exec,task,done',
+        'h2,ci,,cp to,task,done',
+        'h2,ci,,cp from,task,done',
+        'h1,ci,,attach,task,done',
+        'h2,ana,ana,node update,h1,done',
+      ]),
+    );
   });
 
   it('both commands say that a grant has ended', async () => {
@@ -117,6 +135,7 @@ describe.skipIf(!hasSshd || docker === undefined)('grants by ssh', () => {
     await Promise.all([lab.stop('h1', { hard: true }), lab.stop('h2')]);
     const [{ stdout }] = await Promise.all([ci.skein('h2', ['version']), lab.start('h2')]);
     expect(stdout).toContain('Server');
+    expect((await ana.skein('h2', ['audit'])).stderr).toContain(`manager ${addressOf('h1')}:2377 are missing`);
     await lab.start('h1');
   });
 

@@ -123,6 +123,8 @@ function useRelease(commit: string, layout: Layout) {
   const containersOf = async (service: string) =>
     (await cluster.running(service)).map((task) => task.ID).sort();
 
+  const startOld = (host: Host) => lab.start(host, { SKEIN_LAB_PROGRAM: join(old, 'bin/skeind') });
+
   /** The old leader comes back as a follower. */
   const loseLeadership = async (
     leader: Host,
@@ -132,16 +134,14 @@ function useRelease(commit: string, layout: Layout) {
     await lab.stop(leader);
     await eventually('another leader', 20_000, async () => (await cluster.leader(witness)) !== leader);
     await meanwhile?.();
-    process.env['SKEIN_LAB_PROGRAM'] = join(old, 'bin/skeind');
-    await lab.start(leader);
-    delete process.env['SKEIN_LAB_PROGRAM'];
+    await startOld(leader);
     await isBack(leader);
   };
 
   const oldSkein = (line: string, input = '') =>
     run(join(old, 'bin/skein'), ['-H', `unix://${socketOf('h1')}`, ...line.split(' ')], { input });
 
-  return { cluster, upgrade, containersOf, loseLeadership, oldSkein };
+  return { cluster, upgrade, containersOf, loseLeadership, startOld, oldSkein };
 }
 
 describe.runIf(isLong && hasCommit(FIRST_RELEASE))(`an upgrade from ${FIRST_RELEASE}`, () => {
@@ -319,7 +319,7 @@ describe.runIf(isLong && hasCommit(RELEASE_1_0_0))(`an upgrade from ${RELEASE_1_
 
 describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, () => {
   const gate = useRsyncGate('slow');
-  const { cluster, upgrade, containersOf, loseLeadership, oldSkein } = useRelease(RELEASE_1_1_0, {
+  const { cluster, upgrade, containersOf, loseLeadership, startOld, oldSkein } = useRelease(RELEASE_1_1_0, {
     managers: 3,
     workers: 1,
   });
@@ -376,6 +376,9 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await skein(target, 'exec slow.1 test -e /data/row');
   }
 
+  const addGrant = (host: Host) =>
+    cluster.on(host).call('POST', '/skein/access/grants', { Name: 'ana', Role: 'view' });
+
   /** @param host of this release */
   async function expectRefusals(host: Host, older: readonly Host[]): Promise<void> {
     const words = ['-H', `unix://${socketOf(host)}`, ...deploySite.split(' ')];
@@ -385,6 +388,7 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     });
     expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`upgrade (${older.join('|')}) `))]);
     await expect(skein(host, 'stack stop site')).rejects.toThrow(/upgrade/);
+    await expect(addGrant(host)).rejects.toThrow(/upgrade/);
   }
 
   async function expectBackup(host: Host): Promise<void> {
@@ -442,6 +446,7 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await loseLeadership(old, first);
     await skein(first, `volume move moved ${second}`);
     await expectRefusals(first, [old]);
+    await expect(skein(old, '--as ana service rm db')).rejects.toThrow('--as needs');
     const hooked = `service update -d --container-label-add skein.post-start=[{"command":["true"]}] db`;
     await expect(skein(first, hooked)).rejects.toThrow(/upgrade/);
     const guarded = `service create -d --no-resolve-image --name inner --domain a.test/cgi-bin:80 --domain-allow ${clientAddress} ${WEB_IMAGE}`;
@@ -470,6 +475,8 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     await expect.poll(() => askDomain(worker, 'a.test').catch(String)).toContain('503');
     expect((await skein(first, 'domain ls')).stderr).toMatch(/h4: The node runs skein 1\.1\.0/);
     await skein(first, `volume move moved ${worker}`);
+    await addGrant(first);
+    await expect(skein(first, `node promote ${worker}`)).rejects.toThrow(/upgrade/);
     await upgrade(worker);
     await domainReaches(worker, 'a.test', 1);
     await expect.poll(() => isMarked(worker, 'moved')).toBe(true);
@@ -494,5 +501,10 @@ describe.skipIf(!hasCommit(RELEASE_1_1_0))(`an upgrade from ${RELEASE_1_1_0}`, (
     renameSync(away, volumeOn(second, 'idle'));
     await cluster.whole('idle', 1, 20_000, first);
     await skein(first, 'exec idle.1 test -e /data/row');
+
+    await skein(first, '--as ana service ls');
+    await lab.stop(old);
+    await startOld(old);
+    await expect.poll(() => skein(first, '--as ana version').catch(String)).toMatch(`upgrade ${old} first`);
   });
 });

@@ -21,6 +21,13 @@ const LINES_MISSING = "The reader is told that this node's lines are missing.";
 const WAITS = 'The rest waits.';
 
 export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
+  Access: [
+    ['Grants', 'manager/access', 'MAX_GRANTS', 'count', REFUSED],
+    ['Keys of a grant', 'manager/access', 'MAX_KEYS', 'count', REFUSED],
+    ['Stacks and patterns of a grant', 'manager/access', 'MAX_PATTERNS', 'count', REFUSED],
+    ['Connections of a grant to one manager by ssh', 'daemon/access', 'MAX_CONNECTIONS', 'count', REFUSED],
+    ['Lines of one `skein audit`', 'shared/api', 'MAX_AUDIT_LINES', 'count', '`--until` shows earlier ones.'],
+  ],
   Objects: [
     ['Replicas of a service', 'shared/model', 'MAX_REPLICAS', 'count', REFUSED],
     [

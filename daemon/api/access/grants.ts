@@ -68,7 +68,7 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook, sshProble
 
   app.post('/skein/access/grants', async (request, reply) => {
     const fields = body(request, 'Grant');
-    const ttlMs = Math.ceil(fields.durationMs('TTL'));
+    const ttlMs = fields.durationMs('TTL');
     if (ttlMs < 0) {
       throw new SkeinError('invalid', 'bad-spec', 'TTL is negative: leave it out for a grant without an end');
     }
@@ -77,7 +77,7 @@ export function accessRoutes(app: FastifyInstance, { node, accessBook, sshProble
       role: fields.word('Role', ROLES),
       stacks: fields.strings('Stacks'),
       sshKeys: fields.strings('SshKeys'),
-      endsAt: ttlMs === 0 ? 0 : accessBook.now() + ttlMs,
+      endsAt: ttlMs === 0 ? 0 : accessBook.now() + Math.ceil(ttlMs),
       createdBy: authorName(request.raw),
     };
     const managers = await listManagers(reply);

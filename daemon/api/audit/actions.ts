@@ -43,6 +43,9 @@ const ACTIONS: Readonly<Record<string, string>> = {
   'POST /skein/backups/restore': 'volume restore',
   'POST /skein/volumes/moves': 'volume move',
   'DELETE /skein/volumes/moves/:name': 'volume move cancel',
+  'DELETE /skein/services/:id/rebalance': 'service rebalance cancel',
+  'PUT /volumes/:name': 'volume update',
+  'PUT /skein/node/volumes/:name': 'volume update',
   'POST /skein/volumes/of-stack': 'volume update',
   'DELETE /skein/volumes/of-stack': 'volume rm',
 };

@@ -1,0 +1,51 @@
+import { generateKeyPairSync } from 'node:crypto';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { keyLine, PRIVATE_KEY, publicKey } from '../../test/support/ssh_keys.ts';
+import { readSshKey } from './ssh_key.ts';
+
+const EXPONENT = Buffer.from([1, 0, 1]);
+const KEY = publicKey(1);
+const modulus = (bits: number) => Buffer.concat([Buffer.of(0), Buffer.alloc(bits / 8, 0xc5)]);
+
+function point(bits: number): Buffer {
+  const { x = '', y = '' } = generateKeyPairSync('ec', { namedCurve: `P-${bits}` }).publicKey.export({ format: 'jwk' });
+  return Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
+}
+
+it.each([
+  ['Ed25519', KEY],
+  ['RSA', keyLine('ssh-rsa', EXPONENT, modulus(2048))],
+  ...[256, 384, 521].map((bits) => [`P-${bits}`, keyLine(`ecdsa-sha2-nistp${bits}`, `nistp${bits}`, point(bits))]),
+  ['a token with Ed25519', keyLine('sk-ssh-ed25519@openssh.com', Buffer.alloc(32), 'ssh:')],
+  ['a token with ECDSA', keyLine('sk-ecdsa-sha2-nistp256@openssh.com', 'nistp256', point(256), 'ssh:')],
+])('reads %s, and drops the comment', (_what, key) => {
+  expect(readSshKey(` ${key}\t"ana" at home `)).toEqual({ key });
+});
+
+it.each([
+  ['is a private key', PRIVATE_KEY],
+  ['has options', `command="sh" ${KEY}`],
+  ['is not one line', `${KEY}\n${KEY}`],
+  ['is not one line', `${KEY} x\r${KEY}`],
+  ['is a certificate', keyLine('ssh-ed25519-cert-v01@openssh.com', 'x')],
+  ['is no public key', keyLine('ssh-dss', 'p', 'q', 'g', 'y')],
+  ['of 1024 bits', keyLine('ssh-rsa', EXPONENT, modulus(1024))],
+  ['is damaged', KEY.slice(0, -4)],
+  ['is damaged', `${KEY}",command="sh`],
+  ['is damaged', KEY.replace('ssh-ed25519', 'ssh-rsa')],
+  ['is damaged', keyLine('ssh-ed25519', Buffer.alloc(32), 'more')],
+  ['is damaged', keyLine('ssh-rsa', Buffer.from([0, 1, 0, 1]), modulus(2048))],
+])('says of a line that it %s', (problem, line) => {
+  expect(readSshKey(line)).toEqual({ problem: expect.stringContaining(problem) });
+});
+
+it('whatever is put into a line, a key is a type and base64 alone', () => {
+  fc.assert(
+    fc.property(fc.nat(KEY.length), fc.nat(4), fc.string({ unit: fc.constantFrom(...'aA0+/=-_" ,\\\t\r\n\0é'), maxLength: 4 }), (at, cut, text) => {
+      const read = readSshKey(KEY.slice(0, at) + text + KEY.slice(at + cut));
+      return 'problem' in read || /^ssh-ed25519 [A-Za-z0-9+/]{68}$/.test(read.key);
+    }),
+    { seed: 72, numRuns: 2_000 },
+  );
+});
