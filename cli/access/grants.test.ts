@@ -14,7 +14,10 @@ const run = (line: string | readonly string[], stdin = '') =>
 it('add sends each key of a file without its comment, and says how to connect', async () => {
   const json = { Name: 'ci', Role: 'view', Managers: ['10.0.0.1', '[fd00::2]'], Warnings: ['no account'] };
   daemon.answers = { 'POST /skein/access/grants': { json } };
-  const { stdout, stderr } = await run(`${ADD} - --ttl 2d`, `# mine\r\n${publicKey(1)} me\r\n\n${publicKey(2)}`);
+  const { stdout, stderr } = await run(
+    `${ADD} - --ttl 2d`,
+    `# mine\r\n${publicKey(1)} me\r\n\n${publicKey(2)}`,
+  );
   expect(daemon.asked).toMatchObject([{ body: { SshKeys: [publicKey(1), publicKey(2)], TTL: 172_800e9 } }]);
   expect(stdout).toContain('skein context create NAME ssh://skein@10.0.0.1 ssh://skein@[fd00::2]\n');
   expect(stderr).toBe('WARNING: no account\n');
@@ -47,8 +50,16 @@ it('--as makes no call at a daemon that would ignore it', async () => {
 
 it("audit keeps a user's text on its line, and names a missing manager", async () => {
   const client = { Time: '2030-01-01T00:00:00.000Z', Who: 'ana', Via: 'socket', As: 'ci' };
-  const line = { ...client, Action: 'volume rm', Object: 'a\n\tb\u001b[2J', Outcome: 'refused', Detail: 'x\n  y' };
-  daemon.answers = { 'GET /skein/audit': { json: { Lines: [line], HasMore: true, Warnings: ['h2 is missing'] } } };
+  const line = {
+    ...client,
+    Action: 'volume rm',
+    Object: 'a\n\tb\u001b[2J',
+    Outcome: 'refused',
+    Detail: 'x\n  y',
+  };
+  daemon.answers = {
+    'GET /skein/audit': { json: { Lines: [line], HasMore: true, Warnings: ['h2 is missing'] } },
+  };
   const { stdout, stderr } = await run('audit');
   expect(stdout.split('\n')).toEqual([
     expect.stringMatching(/^TIME/),

@@ -18,7 +18,10 @@ function setUp(maxBytes = 1e9) {
   const files = open();
   const add = (Who: string, over: Partial<AuditLine> = {}) => {
     const call = { Action: 'service rm', Object: 'web', Stack: '', Outcome: 'done', Detail: '' } as const;
-    files.add(Who, Promise.resolve({ Time: day(0), Manager: 'h1', Who, Via: 'ssh', As: '', ...call, ...over }));
+    files.add(
+      Who,
+      Promise.resolve({ Time: day(0), Manager: 'h1', Who, Via: 'ssh', As: '', ...call, ...over }),
+    );
   };
   /** As the next daemon does. */
   const read = async (question: Partial<AuditQuestion> = {}) => {

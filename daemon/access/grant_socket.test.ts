@@ -44,7 +44,8 @@ async function setUp(trustedUid = OWN_UID) {
     await Promise.race([once(socket, 'data'), once(socket, 'close')]).catch(() => undefined);
     return socket;
   };
-  const forced = (asked: string) => promisify(execFile)(process.execPath, [COMMAND, path, 'ci', 'idci', asked]);
+  const forced = (asked: string) =>
+    promisify(execFile)(process.execPath, [COMMAND, path, 'ci', 'idci', asked]);
   return { verdicts, say, forced };
 }
 
@@ -59,11 +60,14 @@ it.each(['skein system dial-stdio', 'docker system dial-stdio', 'docker --host=u
   },
 );
 
-it.each(['', 'internal-sftp', 'skein system dial-stdio\nid'])('the forced command refuses %j', async (asked) => {
-  const { verdicts, forced } = await setUp();
-  await expect(forced(asked)).rejects.toThrow("opens only skein's API");
-  expect(verdicts).toEqual([]);
-});
+it.each(['', 'internal-sftp', 'skein system dial-stdio\nid'])(
+  'the forced command refuses %j',
+  async (asked) => {
+    const { verdicts, forced } = await setUp();
+    await expect(forced(asked)).rejects.toThrow("opens only skein's API");
+    expect(verdicts).toEqual([]);
+  },
+);
 
 it.runIf(OWN_UID === 0)('a name counts only from the account, and not even from root', async () => {
   const { verdicts, say } = await setUp(64_000);

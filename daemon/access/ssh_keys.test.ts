@@ -15,7 +15,8 @@ const CI = grantOf('ci', { sshKeys: [publicKey(1)], endsAt: Date.UTC(2030, 0, 1)
 /** The account exists only in a file of the test's own folder, which is its home too. */
 function setUp(comment: string | undefined) {
   const home = mkdtempSync(join(tmpdir(), 'skt-keys-'));
-  const makeAccount = (text: string) => writeFileSync(join(home, 'passwd'), `skein:x:64000:65534:${text}:${home}:/bin/sh\n`);
+  const makeAccount = (text: string) =>
+    writeFileSync(join(home, 'passwd'), `skein:x:64000:65534:${text}:${home}:/bin/sh\n`);
   if (comment !== undefined) {
     makeAccount(comment);
   }
@@ -23,10 +24,22 @@ function setUp(comment: string | undefined) {
   const book = new AccessBook(dependencies);
   const trusted: (number | undefined)[] = [];
   const trust = async (uid: number | undefined) => void trusted.push(uid);
-  const keys = new SshKeys({ ...dependencies, book, trust }, { etc: home, script: join(home, 'none'), socket: '/s' });
+  const keys = new SshKeys(
+    { ...dependencies, book, trust },
+    { etc: home, script: join(home, 'none'), socket: '/s' },
+  );
   onTestFinished(() => keys.stop().then(() => rmSync(home, { recursive: true })));
   const grant = () => book.set({ records: [CI], upgradeProblem: '' });
-  return { ...dependencies, home, book, keys, trusted, grant, makeAccount, file: join(home, '.ssh/authorized_keys') };
+  return {
+    ...dependencies,
+    home,
+    book,
+    keys,
+    trusted,
+    grant,
+    makeAccount,
+    file: join(home, '.ssh/authorized_keys'),
+  };
 }
 
 it('a line restricts its key to one command, and expires a week after its grant', () => {
@@ -44,7 +57,10 @@ it('the file follows the grants, stays while they are unknown, and is emptied on
   const { book, keys, file, grant, trusted } = setUp('skein grants');
   grant();
   await keys.start();
-  expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([expect.stringMatching(/ ci\n$/), 0o644]);
+  expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([
+    expect.stringMatching(/ ci\n$/),
+    0o644,
+  ]);
   expect(trusted).toEqual([64000]);
   book.standing = 'unknown';
   book.grants = new Map();

@@ -9,14 +9,19 @@ const KEY = publicKey(1);
 const modulus = (bits: number) => Buffer.concat([Buffer.of(0), Buffer.alloc(bits / 8, 0xc5)]);
 
 function point(bits: number): Buffer {
-  const { x = '', y = '' } = generateKeyPairSync('ec', { namedCurve: `P-${bits}` }).publicKey.export({ format: 'jwk' });
+  const { x = '', y = '' } = generateKeyPairSync('ec', { namedCurve: `P-${bits}` }).publicKey.export({
+    format: 'jwk',
+  });
   return Buffer.concat([Buffer.of(4), Buffer.from(x, 'base64url'), Buffer.from(y, 'base64url')]);
 }
 
 it.each([
   ['Ed25519', KEY],
   ['RSA', keyLine('ssh-rsa', EXPONENT, modulus(2048))],
-  ...[256, 384, 521].map((bits) => [`P-${bits}`, keyLine(`ecdsa-sha2-nistp${bits}`, `nistp${bits}`, point(bits))]),
+  ...[256, 384, 521].map((bits) => [
+    `P-${bits}`,
+    keyLine(`ecdsa-sha2-nistp${bits}`, `nistp${bits}`, point(bits)),
+  ]),
   ['a token with Ed25519', keyLine('sk-ssh-ed25519@openssh.com', Buffer.alloc(32), 'ssh:')],
   ['a token with ECDSA', keyLine('sk-ecdsa-sha2-nistp256@openssh.com', 'nistp256', point(256), 'ssh:')],
 ])('reads %s, and drops the comment', (_what, key) => {
@@ -42,10 +47,15 @@ it.each([
 
 it('whatever is put into a line, a key is a type and base64 alone', () => {
   fc.assert(
-    fc.property(fc.nat(KEY.length), fc.nat(4), fc.string({ unit: fc.constantFrom(...'aA0+/=-_" ,\\\t\r\n\0é'), maxLength: 4 }), (at, cut, text) => {
-      const read = readSshKey(KEY.slice(0, at) + text + KEY.slice(at + cut));
-      return 'problem' in read || /^ssh-ed25519 [A-Za-z0-9+/]{68}$/.test(read.key);
-    }),
+    fc.property(
+      fc.nat(KEY.length),
+      fc.nat(4),
+      fc.string({ unit: fc.constantFrom(...'aA0+/=-_" ,\\\t\r\n\0é'), maxLength: 4 }),
+      (at, cut, text) => {
+        const read = readSshKey(KEY.slice(0, at) + text + KEY.slice(at + cut));
+        return 'problem' in read || /^ssh-ed25519 [A-Za-z0-9+/]{68}$/.test(read.key);
+      },
+    ),
     { seed: 72, numRuns: 2_000 },
   );
 });

@@ -108,15 +108,17 @@ describe.skipIf(!hasSshd || docker === undefined)('grants by ssh', () => {
     const format = '{{.Manager}},{{.Who}},{{.As}},{{.Action}},{{.Object}},{{.Outcome}}';
     await ana.skein('h2', ['--as', 'ana', 'node', 'update', '--label-add=a=b', 'h1']);
     const { stdout } = await ana.skein('h2', ['audit', '--format', format]);
-    expect(stdout.replace(/shop_web\.1\.\w+/g, 'task').split('\n')).toEqual(
+    // A call that takes long is only `begun`.
+    const lines = stdout.replace(/shop_web\.1\.\w+/g, 'task').replace(/,(?:done|begun)$/gm, '');
+    expect(lines.split('\n')).toEqual(
       expect.arrayContaining([
-        'h1,ana,,service create,shop_web,done',
-        'h1,ci,,exec,task,done',
-        'h2,ci,,exec,task,done',
-        'h2,ci,,cp to,task,done',
-        'h2,ci,,cp from,task,done',
-        'h1,ci,,attach,task,done',
-        'h2,ana,ana,node update,h1,done',
+        'h1,ana,,service create,shop_web',
+        'h1,ci,,exec,task',
+        'h2,ci,,exec,task',
+        'h2,ci,,cp to,task',
+        'h2,ci,,cp from,task',
+        'h1,ci,,attach,task',
+        'h2,ana,ana,node update,h1',
       ]),
     );
   });
@@ -135,7 +137,9 @@ describe.skipIf(!hasSshd || docker === undefined)('grants by ssh', () => {
     await Promise.all([lab.stop('h1', { hard: true }), lab.stop('h2')]);
     const [{ stdout }] = await Promise.all([ci.skein('h2', ['version']), lab.start('h2')]);
     expect(stdout).toContain('Server');
-    expect((await ana.skein('h2', ['audit'])).stderr).toContain(`manager ${addressOf('h1')}:2377 are missing`);
+    expect((await ana.skein('h2', ['audit'])).stderr).toContain(
+      `manager ${addressOf('h1')}:2377 are missing`,
+    );
     await lab.start('h1');
   });
 

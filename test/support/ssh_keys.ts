@@ -16,4 +16,6 @@ export function publicKey(number: number): string {
   return keyLine('ssh-ed25519', point);
 }
 
-export const PRIVATE_KEY = ['BEGIN', 'END'].map((word) => `-----${word} OPENSSH PRIVATE KEY-----`).join('\nsesame\n');
+export const PRIVATE_KEY = ['BEGIN', 'END']
+  .map((word) => `-----${word} OPENSSH PRIVATE KEY-----`)
+  .join('\nsesame\n');

@@ -18,7 +18,12 @@ afterEach(() => bed.close());
 
 function call(as: string, line: `${'GET' | 'POST' | 'DELETE'} ${string}`, payload?: object) {
   const [method, url = ''] = line.split(' ') as ['GET', string];
-  return bed.app.inject({ method, url, headers: as === '' ? {} : { [AS_HEADER]: as }, ...(payload && { payload }) });
+  return bed.app.inject({
+    method,
+    url,
+    headers: as === '' ? {} : { [AS_HEADER]: as },
+    ...(payload && { payload }),
+  });
 }
 
 async function audit(query = ''): Promise<readonly string[]> {
@@ -29,7 +34,9 @@ async function audit(query = ''): Promise<readonly string[]> {
 }
 
 it('keeps changes and refusals with the names of their objects, and no allowed read', async () => {
-  const { ID } = (await call('ci', 'POST /secrets/create', { Name: 'shop_key', Labels, Data: 'c2VzYW1l' })).json();
+  const { ID } = (
+    await call('ci', 'POST /secrets/create', { Name: 'shop_key', Labels, Data: 'c2VzYW1l' })
+  ).json();
   await call('ana', `GET /secrets/${ID}`);
   await call('ana', `DELETE /secrets/${ID}`);
   await call('ana', 'GET /skein/audit');
@@ -73,5 +80,7 @@ it('refuses a negative ttl', async () => {
 it('every kept route has an action of plain words', async () => {
   const kept = (await allRoutes(bed.backend)).filter(isKept);
   expect(kept.length).toBeGreaterThan(50);
-  expect(kept.map((route) => actionOf(route)).filter((action) => !/^[a-z-]+(?: [a-z-]+)*$/.test(action))).toEqual([]);
+  expect(
+    kept.map((route) => actionOf(route)).filter((action) => !/^[a-z-]+(?: [a-z-]+)*$/.test(action)),
+  ).toEqual([]);
 });

@@ -16,10 +16,20 @@ import { callerOf, keyHolderOf } from '../access/caller.ts';
 import { isFromManager, ownName } from '../client_name.ts';
 import type { RemoteBackend } from '../remote/remote_containers.ts';
 import type { RoutedUpgrade } from '../upgrades.ts';
-import { actionOf, isKept } from './actions.ts';
+import { isKept } from './actions.ts';
 import { errorOf, noteError } from './call_error.ts';
 import { shown } from './shown.ts';
-import { type Call, callOf, detailOf, lookUp, namesIn, type Subject, stackIn } from './subject.ts';
+import {
+  actionIn,
+  type Call,
+  callOf,
+  isTrial,
+  detailOf,
+  lookUp,
+  namesIn,
+  type Subject,
+  stackIn,
+} from './subject.ts';
 
 /** A call that lasts longer gets its line now, because it may run for days. If it then fails, it gets a second one. */
 const BEGUN_MS = 5_000;
@@ -162,8 +172,7 @@ export class Recorder {
   private write(entry: Entry, ending: Ending): void {
     const { accessBook, auditFiles } = this.backend;
     const call = entry.call();
-    const isTrial = ending.Outcome === 'done' && fieldOf(call.body, 'DryRun') === true;
-    if (accessBook.standing !== 'no-manager' && !isTrial) {
+    if (accessBook.standing !== 'no-manager' && (ending.Outcome === 'refused' || !isTrial(call))) {
       const grant = keyHolderOf(entry.request) ?? callerOf(entry.request)?.grant.spec.name;
       auditFiles.add(grant === undefined ? 'local' : `grant-${grant}`, this.lineOf(entry, call, ending));
     }
@@ -184,7 +193,7 @@ export class Recorder {
       Who,
       Via,
       As,
-      Action: actionOf(call, String(fieldOf(call.params, '*') ?? '')),
+      Action: actionIn(call),
       Object: shown(subject?.name ?? (namesIn(call).join(' ') || String(made ?? stack))),
       Stack: shown(stack),
       Outcome,

@@ -12,7 +12,7 @@ import { PlainContainer } from '../../../worker/plain_container/plain_container.
 import { findContainer } from '../containers/find_container.ts';
 import { type RemoteBackend, RemoteContainers } from '../remote/remote_containers.ts';
 import { Query } from '../request.ts';
-import type { Route } from './actions.ts';
+import { actionOf, type Route } from './actions.ts';
 
 /** A removal waits for the name of its object, and without a leader that does not come. */
 const LOOK_UP_MS = 1_000;
@@ -35,6 +35,16 @@ export interface Subject {
 export function callOf(request: FastifyRequest): Call {
   const { method, params, body } = request;
   return { method, path: request.routeOptions.url ?? '', params, query: new Query(request), body };
+}
+
+export function actionIn(call: Call): string {
+  const isImport = call.path === '/images/create' && call.query.string('fromImage') === '';
+  return isImport ? 'image import' : actionOf(call, String(fieldOf(call.params, '*') ?? ''));
+}
+
+/** Other routes ignore the parameter, so no call can hide by it. */
+export function isTrial({ path, query }: Call): boolean {
+  return path === '/skein/volumes/release' && query.boolean('dryRun');
 }
 
 /** All that the call names, as the client wrote it. */
@@ -60,6 +70,8 @@ export function detailOf({ path, query, body }: Call, answer: unknown): string {
       return texts([fieldOf(body, 'Role'), ...texts(fieldOf(body, 'Stacks'))]).join(' ');
     case '/skein/access/allowances':
       return texts([query.string('kind'), query.string('value')]).join('=');
+    case '/skein/stacks/:name':
+      return query.boolean('underWay') ? 'the removal is under way' : '';
     case '/skein/volumes/moves':
       return texts(['to', fieldOf(body, 'To')]).join(' ');
     case '/skein/stacks/:name/rollouts': {
