@@ -3,7 +3,7 @@ import { changes, closest } from '../formats/closest.ts';
 import { memoOfText } from '../memo.ts';
 import { DOMAIN_LABEL } from './domain_label.ts';
 
-export const RULE_PREFIX = `${DOMAIN_LABEL}.`;
+export const RULE_PREFIX = 'skein.domain.';
 /** The header's name follows. */
 export const HEADER_PREFIX = `${RULE_PREFIX}header.`;
 
@@ -103,7 +103,7 @@ function afterPrefix(key: string): string | undefined {
   }));
   // Two slips also lead to labels of other people, such as `mein.domain.name`.
   const near = cuts.filter(
-    ({ slips, rest }) => slips <= 1 || (slips === 2 && (lower.startsWith('skein.do') || isRuleName(rest))),
+    ({ slips, rest }) => slips <= 1 || (slips === 2 && (/^skein\.do/.test(lower) || isRuleName(rest))),
   );
   return (near.find(({ rest }) => rest === '' || isRuleName(rest)) ?? near[0])?.rest;
 }

@@ -5,7 +5,6 @@ import { isRuleLabel } from '../../api/domain_rule_names.ts';
 import { COMPOSE_LABEL } from '../../api/stack_labels.ts';
 import { memo, memoOfText, memoWith } from '../../memo.ts';
 import type { ContainerSpec } from '../container.ts';
-import { STACK_LABEL } from '../dependency.ts';
 import { same } from '../same.ts';
 import type { DataKind } from '../secret.ts';
 import type { Service, ServiceSpec } from '../service.ts';
@@ -13,6 +12,7 @@ import type { ContainerTask } from '../task.ts';
 
 type Labelled = Pick<ServiceSpec, 'labels' | 'task'>;
 
+const STACK_LABEL = 'com.docker.stack.namespace';
 /** Enough for the labels of ten thousand services. */
 const REMEMBERED_LENGTH = 1024 * 1024;
 
