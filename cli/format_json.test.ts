@@ -19,6 +19,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
   completion: 'writes a script for the shell',
   commit: ID,
   'access add': 'says how to connect',
+  'access allow': ID,
+  'access disallow': ID,
   'access rm': ID,
   'alert add': 'says that it worked',
   'alert mute': 'says that it worked',

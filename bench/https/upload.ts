@@ -44,8 +44,13 @@ export async function compareUploads({
   const upload = async (flag: string) => {
     const output = await run('curl', [
       ...`-sSfk --noproxy * ${flag} --resolve ${host}:${port}:127.0.0.1 -H Expect:`.split(' '),
-      ...['-H', `Authorization: Basic ${login}`, '--data-binary', `@${directory}/body`],
-      ...['-w', '%{http_version} %{time_total}', `https://${host}:${port}/`],
+      '-H',
+      `Authorization: Basic ${login}`,
+      '--data-binary',
+      `@${directory}/body`,
+      '-w',
+      '%{http_version} %{time_total}',
+      `https://${host}:${port}/`,
     ]);
     const [version, seconds] = output.split(' ');
     return { version, ms: 1000 * Number(seconds) };

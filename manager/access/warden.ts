@@ -1,6 +1,6 @@
 // Judges changes by the role `deploy` against one state of the store. Each method throws for an object of another stack, and
 // returns what the change uses beyond its allowances. Pure.
-import { needsRole, outsideStacks } from '../../shared/access/errors.ts';
+import { needsAllowance, needsRole, outsideStacks } from '../../shared/access/errors.ts';
 import {
   type Excess,
   excessesAmong,
@@ -9,6 +9,7 @@ import {
   scopeOf,
   serviceExcesses,
 } from '../../shared/access/excess.ts';
+import { sharesStack } from '../../shared/access/image_names.ts';
 import { dataSpecReach } from '../../shared/access/reach/data.ts';
 import { volumeReach } from '../../shared/access/reach/mounts.ts';
 import { networkReach } from '../../shared/access/reach/networks.ts';
@@ -156,6 +157,15 @@ export class Warden {
         if (operation.author !== this.rights.grant.name) {
           this.requireAdmin("cancelling another person's backup");
         }
+    }
+  }
+
+  /** A backup pauses the writers of all stacks, and pushes their older backups out. */
+  requireBackups(): void {
+    const { grant, allowances } = this.rights;
+    if (!allowances.some(({ stack, kind }) => kind === 'backup' && sharesStack(grant, stack))) {
+      const allowance = { stack: grant.stacks[0] ?? '', kind: 'backup', value: '' };
+      throw needsAllowance(grant, 'a backup takes the data of all stacks', allowance);
     }
   }
 

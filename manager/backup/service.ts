@@ -134,6 +134,8 @@ export class BackupMaker implements BackupService {
         warden?.requireAdmin('forgetting backups');
       } else if (wished.kind === 'restore') {
         warden?.requireRestore(wished);
+      } else {
+        warden?.requireBackups();
       }
     };
     judge(store.view, wish);

@@ -79,6 +79,7 @@ const KINDS = {
   alias: NAME,
   image: { ...NAME, form: 'the name of an image, or its beginning with * at the end' },
   download: {},
+  backup: {},
   domain: HOST,
   certificate: HOST,
   port: {

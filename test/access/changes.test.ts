@@ -110,6 +110,15 @@ describe('secrets, configs and networks', () => {
     await bed.must('ci', 'DELETE /networks/shop_back');
   });
 
+  it('backs up the cluster only with the advised allowance', async () => {
+    const peer = { kind: 'local', grantId: bed.backend.accessBook.grants.get('ci')?.id ?? '' } as const;
+    const begin = () => wardenOf(bed.store.view, peer, 0)?.requireBackups();
+    await bed.must(ROOT, 'POST /skein/access/allowances?stack=db&kind=backup');
+    expect(begin).toThrow('skein access allow shop backup');
+    await bed.must(ROOT, 'POST /skein/access/allowances?stack=shop&kind=backup');
+    expect(begin).not.toThrow();
+  });
+
   it('cannot write a table that has no rule', async () => {
     const peer = { kind: 'local', grantId: bed.backend.accessBook.grants.get('ci')?.id ?? '' } as const;
     const write = bed.store.update((tx) => {

@@ -28,6 +28,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared/errors.ts',
     'shared/memo.ts',
     'shared/formats/duration.ts',
+    'shared/api/access.ts',
     'shared/api/domain_label.ts',
     'shared/api/domain_rule_labels.ts',
     'shared/api/domain_rule_names.ts',
@@ -46,6 +47,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/identity': ['shared/model', 'shared/protocol', 'shared/durable_file.ts', ...GROUND],
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
   'shared/wire': [
+    'shared/api/access.ts',
     'shared/api/port_address.ts',
     'shared/json_fields.ts',
     'shared/model',
