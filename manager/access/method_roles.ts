@@ -21,7 +21,7 @@ const VIEW = {
 };
 
 const DEPLOY = {
-  Access: 'Judge',
+  AccessControl: 'Judge',
   Backup: 'Begin DescribeData',
   Control: `CreateService UpdateService RemoveService TryCreateService TryUpdateService PromoteService RebalanceService
     CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData CreateNetwork

@@ -22,7 +22,7 @@ const MANAGERS: readonly Member[] = ['manager'];
 const NOBODY: readonly Member[] = [];
 
 const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>>> = {
-  Access: {
+  AccessControl: {
     List: MANAGERS,
     AddGrant: MANAGERS,
     RemoveGrant: MANAGERS,

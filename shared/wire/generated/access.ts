@@ -1,9 +1,9 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
-import type { AccessClient as _skein_v1_AccessClient, AccessDefinition as _skein_v1_AccessDefinition } from './skein/v1/Access.ts';
+import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from './skein/v1/Access.ts';
+import type { AccessControlClient as _skein_v1_AccessControlClient, AccessControlDefinition as _skein_v1_AccessControlDefinition } from './skein/v1/AccessControl.ts';
 import type { AccessFeedClient as _skein_v1_AccessFeedClient, AccessFeedDefinition as _skein_v1_AccessFeedDefinition } from './skein/v1/AccessFeed.ts';
-import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from './skein/v1/AccessRecord.ts';
 import type { AccessState as _skein_v1_AccessState, AccessState__Output as _skein_v1_AccessState__Output } from './skein/v1/AccessState.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
@@ -239,9 +239,9 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
-      Access: SubtypeConstructor<typeof grpc.Client, _skein_v1_AccessClient> & { service: _skein_v1_AccessDefinition }
+      Access: MessageTypeDefinition<_skein_v1_Access, _skein_v1_Access__Output>
+      AccessControl: SubtypeConstructor<typeof grpc.Client, _skein_v1_AccessControlClient> & { service: _skein_v1_AccessControlDefinition }
       AccessFeed: SubtypeConstructor<typeof grpc.Client, _skein_v1_AccessFeedClient> & { service: _skein_v1_AccessFeedDefinition }
-      AccessRecord: MessageTypeDefinition<_skein_v1_AccessRecord, _skein_v1_AccessRecord__Output>
       AccessRole: EnumTypeDefinition
       AccessState: MessageTypeDefinition<_skein_v1_AccessState, _skein_v1_AccessState__Output>
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>

@@ -1,6 +1,6 @@
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
-import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from './skein/v1/AccessRecord.ts';
+import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from './skein/v1/Access.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
 import type { AcmeKeys as _skein_v1_AcmeKeys, AcmeKeys__Output as _skein_v1_AcmeKeys__Output } from './skein/v1/AcmeKeys.ts';
@@ -165,7 +165,7 @@ import type { WatchedService as _skein_v1_WatchedService, WatchedService__Output
 export interface ProtoGrpcType {
   skein: {
     v1: {
-      AccessRecord: MessageTypeDefinition<_skein_v1_AccessRecord, _skein_v1_AccessRecord__Output>
+      Access: MessageTypeDefinition<_skein_v1_Access, _skein_v1_Access__Output>
       AccessRole: EnumTypeDefinition
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
       AcmeFailure: MessageTypeDefinition<_skein_v1_AcmeFailure, _skein_v1_AcmeFailure__Output>

@@ -48,7 +48,7 @@ const intent = bytesCodec(
   }),
 );
 
-const calls = unaryMethods('Access', ['manager', 'local'], TIMEOUT_MS);
+const calls = unaryMethods('AccessControl', ['manager', 'local'], TIMEOUT_MS);
 
 export const accessMethods: MethodTable<AccessService> = {
   list: calls.readWithoutRequest('List', accessStateCodec),

@@ -24,7 +24,7 @@ import { overviewMethods } from './overview.ts';
 import { raftMembershipMethods } from './raft_membership.ts';
 
 const TABLES = {
-  Access: accessMethods,
+  AccessControl: accessMethods,
   AccessFeed: accessFeedMethods,
   Alerts: alertMethods,
   Backup: backupMethods,
@@ -60,6 +60,7 @@ interface Entry {
 const proto = fileURLToPath(new URL('../../../proto', import.meta.url));
 const declared = loadSync(
   [
+    'access.proto',
     'alerts.proto',
     'backup.proto',
     'ca.proto',

@@ -2,7 +2,7 @@
 import type { Role } from '../../api/access.ts';
 import type { Access, Allowance, GrantSpec } from '../../model/access.ts';
 import { enumCodec, integer, malformed, nonEmpty, required } from '../fields.ts';
-import type { AccessRecord__Output } from '../generated/skein/v1/AccessRecord.ts';
+import type { Access__Output } from '../generated/skein/v1/Access.ts';
 import type { AccessRole__Output } from '../generated/skein/v1/AccessRole.ts';
 import type { Allowance__Output } from '../generated/skein/v1/Allowance.ts';
 import type { GrantSpec__Output } from '../generated/skein/v1/GrantSpec.ts';
@@ -16,7 +16,7 @@ const roles = enumCodec<AccessRole__Output, Role>()({
   ACCESS_ROLE_ADMIN: 'admin',
 });
 
-export function encodeAccess(record: Access): Encoded<AccessRecord__Output> {
+export function encodeAccess(record: Access): Encoded<Access__Output> {
   return {
     id: record.id,
     meta: encodeMeta(record.meta),
@@ -25,18 +25,18 @@ export function encodeAccess(record: Access): Encoded<AccessRecord__Output> {
   };
 }
 
-export function decodeAccess(wire: AccessRecord__Output): Access {
-  const id = nonEmpty(wire.id, 'AccessRecord.id');
-  const meta = decodeMeta(wire.meta, 'AccessRecord');
+export function decodeAccess(wire: Access__Output): Access {
+  const id = nonEmpty(wire.id, 'Access.id');
+  const meta = decodeMeta(wire.meta, 'Access');
   switch (wire.variant) {
     case 'grant':
-      return { id, meta, kind: 'grant', spec: decodeGrantSpec(required(wire.grant, 'AccessRecord.grant')) };
+      return { id, meta, kind: 'grant', spec: decodeGrantSpec(required(wire.grant, 'Access.grant')) };
     case 'allowance': {
-      const allowance = decodeAllowance(required(wire.allowance, 'AccessRecord.allowance'));
+      const allowance = decodeAllowance(required(wire.allowance, 'Access.allowance'));
       return { id, meta, kind: 'allowance', allowance };
     }
     default:
-      throw malformed('AccessRecord.variant', 'is missing');
+      throw malformed('Access.variant', 'is missing');
   }
 }
 

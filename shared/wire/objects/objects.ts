@@ -81,7 +81,7 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
   operation: objectCodec('operation', messages.message('Operation'), encodeOperation, decodeOperation),
   stack: objectCodec('stack', messages.message('Stack'), encodeStack, decodeStack),
   release: objectCodec('release', messages.message('Release'), encodeRelease, decodeRelease),
-  access: objectCodec('access', messages.message('AccessRecord'), encodeAccess, decodeAccess),
+  access: objectCodec('access', messages.message('Access'), encodeAccess, decodeAccess),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

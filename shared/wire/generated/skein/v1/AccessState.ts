@@ -1,13 +1,13 @@
 // Original file: proto/access.proto
 
-import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from '../../skein/v1/AccessRecord.ts';
+import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from '../../skein/v1/Access.ts';
 
 export interface AccessState {
-  'records'?: (_skein_v1_AccessRecord)[];
+  'records'?: (_skein_v1_Access)[];
   'upgradeProblem'?: (string);
 }
 
 export interface AccessState__Output {
-  'records': (_skein_v1_AccessRecord__Output)[];
+  'records': (_skein_v1_Access__Output)[];
   'upgradeProblem': (string);
 }

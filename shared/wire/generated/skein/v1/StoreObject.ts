@@ -14,7 +14,7 @@ import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers
 import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from '../../skein/v1/Operation.ts';
 import type { Stack as _skein_v1_Stack, Stack__Output as _skein_v1_Stack__Output } from '../../skein/v1/Stack.ts';
 import type { Release as _skein_v1_Release, Release__Output as _skein_v1_Release__Output } from '../../skein/v1/Release.ts';
-import type { AccessRecord as _skein_v1_AccessRecord, AccessRecord__Output as _skein_v1_AccessRecord__Output } from '../../skein/v1/AccessRecord.ts';
+import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from '../../skein/v1/Access.ts';
 import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Alerting__Output } from '../../skein/v1/Alerting.ts';
 
 export interface StoreObject {
@@ -32,7 +32,7 @@ export interface StoreObject {
   'operation'?: (_skein_v1_Operation | null);
   'stack'?: (_skein_v1_Stack | null);
   'release'?: (_skein_v1_Release | null);
-  'access'?: (_skein_v1_AccessRecord | null);
+  'access'?: (_skein_v1_Access | null);
   'alerting'?: (_skein_v1_Alerting | null);
   'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"alerting";
   '_sibling'?: "sibling";
@@ -53,7 +53,7 @@ export interface StoreObject__Output {
   'operation'?: (_skein_v1_Operation__Output | null);
   'stack'?: (_skein_v1_Stack__Output | null);
   'release'?: (_skein_v1_Release__Output | null);
-  'access'?: (_skein_v1_AccessRecord__Output | null);
+  'access'?: (_skein_v1_Access__Output | null);
   'alerting'?: (_skein_v1_Alerting__Output | null);
   'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"alerting";
   '_sibling'?: "sibling";
