@@ -26,6 +26,8 @@ const IDLE_POLL = { firstMs: 10, lastMs: 250 };
 const SILENCES_MAX = 3;
 /** A reader of metrics does not wait for a reload. */
 const COUNTERS_LIMIT_MS = 3_000;
+/** A change that takes longer is a fault, because the old rules hold meanwhile. */
+const LATE_MS = 15_000;
 /** The status goes into the store. */
 const PROBLEMS_MAX = 3;
 
@@ -127,7 +129,7 @@ export class HaproxyDriver implements DomainProxy {
       this.report({ state: 'serving' });
       this.lookAfter(this.watchMs);
     } else if (this.plan !== undefined && this.hasRoutes) {
-      const problem = (await this.haproxy.serve(this.plan)).slice(0, PROBLEMS_MAX).join('; ');
+      const problem = (await this.serve(this.plan)).slice(0, PROBLEMS_MAX).join('; ');
       this.report(problem === '' ? { state: 'serving' } : { state: 'failing', problem, servesRest: true });
       this.alertLooks = ALERT_LOOKS;
       this.lookAfter(this.watchMs);
@@ -140,6 +142,14 @@ export class HaproxyDriver implements DomainProxy {
     }
     this.hasFailed = false;
     this.silences = 0;
+  }
+
+  private serve(plan: ProxyPlan): Promise<readonly string[]> {
+    const problem = `HAProxy has not taken the newest routes and rules within ${LATE_MS / 1_000} s`;
+    const late = this.dependencies.clock.after(LATE_MS, () =>
+      this.report({ state: 'failing', problem, servesRest: true }),
+    );
+    return this.haproxy.serve(plan).finally(() => late.cancel());
   }
 
   private async look(): Promise<void> {

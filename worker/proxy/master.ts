@@ -3,6 +3,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { poll } from '../../shared/async/poll.ts';
+import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { inNamespace } from '../kernel/namespace.ts';
@@ -22,6 +23,8 @@ import { FILE } from './names.ts';
 
 /** HAProxy loads some hundred certificates a second. */
 const LOAD_LIMIT_MS = 60_000;
+/** The master never answers a command whose worker has ended meanwhile. All changes would wait behind it. */
+const ANSWER_LIMIT_MS = 2_000;
 /** For the last requests when HAProxy ends. */
 const GRACE_MS = 3_000;
 const POLL_MS = 20;
@@ -44,13 +47,15 @@ interface Workers {
 
 export class Master {
   readonly socket: CommandSocket;
+  private readonly forReloads: CommandSocket;
   private readonly clock: Clock;
   private readonly identity: ProcessIdentity;
 
   private constructor(clock: Clock, directory: string, identity: ProcessIdentity) {
     this.clock = clock;
     this.identity = identity;
-    this.socket = new CommandSocket(clock, join(directory, FILE.masterSocket), LOAD_LIMIT_MS);
+    this.socket = new CommandSocket(clock, join(directory, FILE.masterSocket), ANSWER_LIMIT_MS);
+    this.forReloads = new CommandSocket(clock, join(directory, FILE.masterSocket), LOAD_LIMIT_MS);
   }
 
   /** Only a process that was started with this directory's file counts, because the kernel reuses pids. */
@@ -117,9 +122,15 @@ export class Master {
   async reload(): Promise<void> {
     const { current: before } = await this.workers();
     // Version 2.6 closes the connection without an answer.
-    const answer = await this.socket.ask('reload').catch(() => '');
-    if ((await this.workers()).current === before) {
-      throw proxyFailed(`could not reload its files. ${reasonOf(answer)}`.trim());
+    const answer = this.forReloads.ask('reload').catch(() => '');
+    // A new worker shows the success too, so a lost answer holds nothing up.
+    const current = await this.eventually(async () => {
+      const isAnswered = await endsWithin(this.clock, ANSWER_LIMIT_MS, answer);
+      const now = (await this.workers()).current;
+      return isAnswered || now !== before ? now : undefined;
+    });
+    if (current === before) {
+      throw proxyFailed(`could not reload its files. ${reasonOf(await answer)}`.trim());
     }
     await this.eventually(async () => {
       const isGone = !(await this.workers()).old.includes(before);
