@@ -39,6 +39,8 @@ it("the service's own label wins over its container's, rule by rule", () => {
 });
 
 it.each([
+  ['skein.login', 'skein.domain.login'],
+  ['skein.allow', 'skein.domain.allow'],
   ['skein.domains.login', 'skein.domain.login'],
   ['skein.domain-login', 'skein.domain.login'],
   ['skein.domainlogin', 'skein.domain.login'],

@@ -94,6 +94,10 @@ function afterPrefix(key: string): string | undefined {
     return key.slice(RULE_PREFIX.length);
   }
   const lower = key.toLowerCase();
+  const [, bare = ''] = /^skein[._-]([a-z-]+)$/.exec(lower) ?? [];
+  if (isRuleName(bare) && bare !== 'log') {
+    return bare;
+  }
   if (!/ein|omain|^sk/.test(lower.slice(0, LONGEST_PREFIX))) {
     return undefined;
   }

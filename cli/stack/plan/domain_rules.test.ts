@@ -56,6 +56,19 @@ it('says when a domain loses its login or its allow list, also by a move', async
   ]);
 });
 
+it('says when a protected path falls to an open service', async () => {
+  const open = { web: at('a.test'), all: at('*.b.test') };
+  const before = {
+    ...open,
+    admin: at('a.test/admin', { login: 'users' }),
+    b: at('x.b.test', { login: 'users' }),
+  };
+  expect((await planOf(before, open)).warnings.toSorted()).toEqual([
+    'this deploy removes the login of a.test/admin: s_web will ask for no password',
+    'this deploy removes the login of x.b.test: s_all will ask for no password',
+  ]);
+});
+
 it.each<[Services, RegExp, string?]>([
   [
     { a: { labels: { 'skein.domian.login': 'users' } } },

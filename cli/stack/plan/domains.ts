@@ -104,27 +104,43 @@ function reduced(spec: ServiceSpec, domains: readonly Domain[], hosts: readonly 
   return kept.length === 0 ? bare : { ...bare, Labels: { ...bare.Labels, [label]: kept.join(',') } };
 }
 
-/** Names each domain that loses its login or its allow list, also by a move to another service. */
+/** Names each domain that loses its login or its allow list, also because another service now gets its requests. */
 export function openingWarnings(
   before: readonly ServiceSpec[],
   after: readonly ServiceSpec[],
 ): readonly string[] {
-  const earlier = new Map(
-    before.flatMap((spec) => {
-      const { rules } = rulesOf(spec);
-      return domainsOf(spec).map((domain) => [domainName(domain), rules] as const);
-    }),
-  );
+  const owners = domainOwners(after);
+  const earlier = before.flatMap((spec) => {
+    const { rules } = rulesOf(spec);
+    return domainsOf(spec).map((domain) => ({
+      name: domainName(domain),
+      rules,
+      heir: takerOf(owners, domain),
+    }));
+  });
+  const byHeir = groupBy(earlier, ({ heir }) => heir);
   return after.flatMap((spec) => {
     const { login, allowed } = rulesOf(spec).rules;
-    const names = domainsOf(spec).map(domainName);
-    const warning = (rule: string, losers: readonly string[], effect: string) =>
-      losers.length === 0 ? [] : [`this deploy removes the ${rule} of ${namesText(losers)}: ${effect}`];
-    const hadLogin = login === '' ? names.filter((name) => earlier.get(name)?.login) : [];
-    const hadList = allowed.length === 0 ? names.filter((name) => earlier.get(name)?.allowed.length) : [];
+    const taken = byHeir.get(spec.Name) ?? [];
+    const warning = (rule: string, losers: typeof taken, effect: string) =>
+      losers.length === 0
+        ? []
+        : [`this deploy removes the ${rule} of ${namesText(losers.map(({ name }) => name))}: ${effect}`];
+    const hadLogin = login === '' ? taken.filter(({ rules }) => rules.login !== '') : [];
+    const hadList = allowed.length === 0 ? taken.filter(({ rules }) => rules.allowed.length > 0) : [];
     return [
       ...warning('login', hadLogin, `${spec.Name} will ask for no password`),
       ...warning('allow list', hadList, `${spec.Name} will admit every address`),
     ];
   });
+}
+
+/** The service that gets the requests, as the proxy chooses it: the longest path of the host, or else of its wildcard. */
+function takerOf(owners: Owners, { host, path }: Domain): string {
+  const takers = [host, host.replace(/^[^.]+/, '*')].flatMap((one) =>
+    (owners.get(one) ?? [])
+      .filter((claim) => claim.path !== undefined && `${path}/`.startsWith(`${claim.path}/`))
+      .sort((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0)),
+  );
+  return takers[0]?.owner ?? '';
 }

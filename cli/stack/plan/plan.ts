@@ -82,6 +82,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     networks: wanted.networks,
   };
   const specs = steps.map(({ spec }) => spec);
+  const stepNames = new Set(specs.map(({ Name }) => Name));
   const staying = [...wanted.services, ...leftSpecs, ...specs];
   const unused = options.prune ? unusedNetworks({ ...release, services: staying }, cluster) : [];
   const data = dataByName(cluster);
@@ -107,7 +108,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     warnings: [
       ...openingWarnings(
         present.map(({ Spec }) => Spec),
-        specs,
+        [...specs, ...leftSpecs.filter(({ Name }) => !stepNames.has(Name))],
       ),
       ...wanted.warnings,
       ...ofOthers.warnings,

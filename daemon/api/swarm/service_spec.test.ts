@@ -1,6 +1,8 @@
 // A service spec goes in as JSON and comes out as the same JSON: every field that skein serves.
+import { fail } from 'node:assert';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
+import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
+import { type ApiBed, apiBed, SELF } from '../../../test/support/api/api_bed.ts';
 import { deviations } from '../../../test/support/api/engine_schemas.ts';
 import { FULL_SERVICE_SPEC } from '../../../test/support/api/full_specs.ts';
 import { config, network, secret, service } from '../../../test/support/objects.ts';
@@ -166,19 +168,19 @@ describe('service specs', () => {
         /MemoryBytes/,
       ],
       [
-        'a generic resource by its name',
+        'a generic resource with an empty name',
         small(
           'x',
           {},
           {},
           {
             Resources: {
-              Reservations: { GenericResources: [{ NamedResourceSpec: { Kind: 'gpu', Value: 'uuid1' } }] },
+              Reservations: { GenericResources: [{ NamedResourceSpec: { Kind: 'gpu', Value: '' } }] },
             },
           },
         ),
         400,
-        /'gpu=uuid1': give a kind and a whole number/,
+        /'gpu=': give a kind and a whole number/,
       ],
       ['no image', { Name: 'x', TaskTemplate: { ContainerSpec: {} } }, 400, /image/],
       ['no container at all', { Name: 'x' }, 400, /image/],
@@ -245,6 +247,37 @@ describe('service specs', () => {
     expect((await update(`?version=${Version.Index}&rollback=next`)).json().message).toBe(
       'unrecognized rollback option next',
     );
+  });
+
+  it('a rollback says that it opens a site, which a typed update does not', async () => {
+    await bed.store.update((tx) => {
+      const self = tx.get('node', SELF) ?? fail();
+      const description = self.description ?? fail();
+      const engine = { ...description.engine, plugins: FEATURE_PLUGINS };
+      tx.update('node', { ...self, description: { ...description, engine } });
+    });
+    const site = (labels: object) =>
+      small(
+        'site',
+        { Labels: { 'skein.domain': 'a.test:80', ...labels } },
+        {},
+        { Networks: [{ Target: 'net1' }] },
+      );
+    const open = site({});
+    const closed = site({ 'skein.domain.allow': '192.0.2.7' });
+    const created = await create(open);
+    expect(created.statusCode, created.body).toBe(201);
+    const warnings = async (payload: object, query = '') => {
+      const version = (await bed.app.inject('/services/site')).json().Version.Index;
+      const url = `/services/site/update?version=${version}${query}`;
+      const answer = await bed.app.inject({ method: 'POST', url, payload });
+      expect(answer.statusCode, answer.body).toBe(200);
+      return String(answer.json().Warnings);
+    };
+    await warnings(closed);
+    expect(await warnings(closed, '&rollback=previous')).toContain('site are now open to everybody');
+    expect(await warnings(open, '&rollback=previous')).not.toContain('open to everybody');
+    expect(await warnings(open)).not.toContain('open to everybody');
   });
 
   it('an update without credentials keeps the old ones, rollback takes the spec before', async () => {

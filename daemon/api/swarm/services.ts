@@ -3,6 +3,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Random } from '../../../shared/random.ts';
 import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { SkeinError } from '../../../shared/errors.ts';
+import { hasDomains, isProtected } from '../../../shared/model/networks/domains.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
@@ -59,7 +60,11 @@ export function serviceRoutes(
     const context = callContext(reply);
     const pinned = await readUpdate(request, backend, context);
     const updated = await backend.node.control().updateService(pinned.update, context);
-    const warnings = [...pinned.warnings, ...updated.warnings];
+    const warnings = [
+      ...pinned.warnings,
+      ...updated.warnings,
+      ...openingWarnings(pinned.undone, updated.service.spec),
+    ];
     return { Warnings: warnings.length > 0 ? warnings : null };
   });
 
@@ -86,6 +91,15 @@ export function serviceRoutes(
     const task = await backend.node.control().getTask({ ref: parameter(request, 'id') }, context);
     return reply.type('application/json').send(String(await taskWriter(backend, context)([task])));
   });
+}
+
+/** Whoever rolls back has not typed that the site shall be open. @param undone undefined unless it is a rollback */
+function openingWarnings(undone: ServiceSpec | undefined, spec: ServiceSpec): readonly string[] {
+  return undone !== undefined && isProtected(undone) && hasDomains(spec) && !isProtected(spec)
+    ? [
+        `the earlier spec has no login and no allow list: the domains of ${spec.name} are now open to everybody`,
+      ]
+    : [];
 }
 
 interface SentSpec {
@@ -172,7 +186,7 @@ export async function readUpdate(request: FastifyRequest, backend: ServiceBacken
     rollback: rollback === 'previous' ? 'previous' : 'none',
     ...(isTyped && { isTyped }),
   } as const;
-  return { update, warnings: pinned.warnings };
+  return { update, warnings: pinned.warnings, undone: rollback === 'none' ? undefined : stored.spec };
 }
 
 /** A service without a name gets a random one, and another if that is taken. */
