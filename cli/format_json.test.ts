@@ -106,7 +106,6 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'secret rm': ID,
   'secret update': FRAMES,
   'service create': FRAMES,
-  'service logs': 'the bytes of the tasks, which have a format of their own',
   'service rm': ID,
   'service rollback': FRAMES,
   'service promote': FRAMES,
@@ -114,7 +113,6 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'service run': FRAMES,
   'service scale': FRAMES,
   'service update': FRAMES,
-  'stack logs': 'the bytes of the tasks, which have a format of their own',
   'stack exec': 'the output of the command',
   'stack restart': 'shows progress',
   'stack rm': 'shows progress',
@@ -145,8 +143,8 @@ const WITHOUT: Readonly<Record<string, string>> = {
 
 /** It asks no daemon but servers by ssh, so test/install/cluster_up.test.ts reads its JSON. */
 const BY_SSH = 'cluster up';
-/** They need a cluster. test/cluster/stack.test.ts reads their JSON. */
-const PLANS = ['stack deploy', 'stack rollback'];
+/** They need a cluster, or lines of requests. Their own tests read their JSON. */
+const TESTED_ELSEWHERE = ['stack deploy', 'stack rollback', 'service logs', 'stack logs'];
 
 const TOKEN = 'SWMTKN-1-worker';
 const UNLOCK_KEY = 'SWMKEY-1-key';
@@ -295,7 +293,7 @@ describe('--format json', () => {
       expect(Object.keys(command.flags), 'has the flag: no reason is needed').not.toContain('format');
       return;
     }
-    if (PLANS.includes(name)) {
+    if (TESTED_ELSEWHERE.includes(name)) {
       expect(Object.keys(command.flags)).toContain('format');
       return;
     }

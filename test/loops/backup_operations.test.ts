@@ -263,6 +263,7 @@ it("the role deploy restores only its stack's volumes, and cancels only its own 
   const context = { ...CONTEXT, peer: { kind: 'local', grantId: 'ci' } } as const;
   const ask = (wish: BeginRequest['wish']) => manager.begin({ wish, author: 'ci' }, context);
   for (const wish of [
+    NOW,
     restoreOf(),
     restoreOf('a'),
     restoreOf('/srv/shop'),
@@ -276,5 +277,9 @@ it("the role deploy restores only its stack's volumes, and cancels only its own 
   await ask({ ...restoreOf('shop_data'), as: 'shop_copy' });
   const cancelAsCi = (ref: string) => loops.api.cancelOperation({ ref, author: 'ci' }, context);
   await expect(cancelAsCi(await begin(NOW))).rejects.toMatchObject({ kind: 'denied' });
+  const allowance = { stack: 'shop', kind: 'backup', value: '' };
+  await loops.store.update((tx) =>
+    tx.create('access', { id: 'a', meta: NO_META, kind: 'allowance', allowance }),
+  );
   await cancelAsCi((await ask(NOW)).id);
 });

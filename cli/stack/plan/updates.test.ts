@@ -72,12 +72,11 @@ it.each([
   expect(steps).toMatchObject([{ changes: ['User'], spec: { UpdateConfig: { FailureAction: 'rollback' } } }]);
 });
 
-it('names a port and a domain that move as gaps, and no gap for a change of labels', async () => {
+it('names a port that moves as a gap, and no gap for a domain that moves', async () => {
   const cluster = deployed(await wantedOf({ a: { deploy: site }, old: { ports: ['81:80'] } }));
   const wanted = await wantedOf({ a: {}, b: { ...site, ports: ['81:80'] } });
   expect(gapsOf(makePlan(wanted, cluster, { prune: true }))).toEqual([
     'port 81/tcp moves from s_old, and is down until s_b is ready',
-    'the domain a.test moves from s_a, and is down until s_b is ready',
   ]);
 });
 
