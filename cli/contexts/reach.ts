@@ -165,6 +165,10 @@ function nobodyAnswers(
   { Addresses }: StoredContext,
   { reasons, strangers, daemons: [daemon] }: Pick<Search<Asker>, 'reasons' | 'strangers' | 'daemons'>,
 ): string {
+  const different = new Set(reasons.values());
+  if (Addresses.length > 1 && different.size === 1 && daemon === undefined && strangers.length === 0) {
+    return `each manager of context ${name} fails in the same way: ${[...different].join()}`;
+  }
   const lines = [
     `no manager of context ${name} answers:`,
     ...Addresses.map((address) => `  ${address}: ${reasons.get(address)}`),

@@ -1,14 +1,13 @@
 // Builds the images of a project on the manager that the command talks to. The other nodes fetch them from there.
 import { isAbsolute, resolve } from 'node:path';
 import { Readable } from 'node:stream';
-import { slugOf } from '../../shared/api/stack_names.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { imageVolumes } from '../image/declared_volumes.ts';
 import { atPlace } from './compose/errors.ts';
 import type { LoadedProject } from './compose/load.ts';
 import type { Build, Project } from './compose/project.ts';
-import { builtTag, type ChosenImage } from './images.ts';
+import { builtName, builtTag, type ChosenImage } from './images.ts';
 import { groupBy } from './model.ts';
 import { ulimitsOf } from './specs/container.ts';
 
@@ -34,10 +33,6 @@ export function buildsOf({ services }: Project): ReadonlyMap<string, Build> {
   );
 }
 
-export function builtName({ name }: Project, key: string): string {
-  return slugOf(`${name}-${key}`).toLowerCase();
-}
-
 /** Equal builds run once. */
 export async function buildAll(
   context: Context,
@@ -52,7 +47,7 @@ export async function buildAll(
     let id: string | undefined;
     for (const [key, build] of group) {
       id ??= await buildOne(context, loaded, { key, build, names, quiet });
-      const query = { repo: builtName(project, key), tag: builtTag(id) };
+      const query = { repo: builtName(project.name, key), tag: builtTag(id) };
       await context.api.post(`/images/${id}/tag`, { query });
       images.set(key, {
         reference: `${query.repo}:${query.tag}`,

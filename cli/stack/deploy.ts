@@ -6,12 +6,12 @@ import type { Context } from '../context.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { commaList, list, text, toggle, type Values } from '../flags/flag.ts';
 import { imageVolumes } from '../image/declared_volumes.ts';
-import { buildAll, buildsOf, builtName } from './builds.ts';
+import { buildAll, buildsOf } from './builds.ts';
 import { COMPOSE_FLAGS, loadOptions } from './compose/flags.ts';
 import { type LoadedProject, loadProject } from './compose/load.ts';
 import type { Project } from './compose/project.ts';
 import { partOfGoal, selectedKeys } from './daily/selection.ts';
-import { type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
+import { builtName, type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
 import { readCommit, readOrigin } from './origin.ts';
 import { followProject } from './project_context.ts';
@@ -137,7 +137,7 @@ export async function goalOf(
   for (const key of builds.keys()) {
     const reference = lastBuild(key);
     const volumes = reference === undefined ? undefined : await imageVolumes(context, reference, false);
-    lastBuilds.set(key, { reference: reference ?? builtName(project, key), volumes });
+    lastBuilds.set(key, { reference: reference ?? builtName(project.name, key), volumes });
   }
   const wanted = withImages(lastBuilds);
   const spared = new Set(loaded.inactive.map((key) => serviceName(project.name, key)));

@@ -1,6 +1,6 @@
 // Finds out exactly which image each service gets, so that a plan sees a change and a rollback can return to it.
 import { archiveTarget, carrierName, FILES_LABEL } from '../../shared/api/shipped_files.ts';
-import { IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
+import { IMAGE_PATHS_LABEL, slugOf } from '../../shared/api/stack_names.ts';
 import { once } from '../../shared/once.ts';
 import type { Client } from '../client/client.ts';
 import type { Placement, ServiceSpec } from '../client/types.ts';
@@ -29,6 +29,10 @@ export interface ChosenImage {
   readonly isUnknown?: boolean;
   /** Paths that it declares as volumes. Undefined if nobody could tell. */
   readonly volumes?: readonly string[] | undefined;
+}
+
+export function builtName(stack: string, key: string): string {
+  return slugOf(`${stack}-${key}`).toLowerCase();
 }
 
 /** Each build has a tag of its own, so that it cannot reach a service before the deploy says so. */
@@ -81,7 +85,8 @@ export async function resolveImages(
     groupBy(keys, (key) => project.services[key]?.image ?? ''),
     async ([name, users]) => {
       const id = await madeImageId(api, name);
-      const local = await api.get<object>(`/images/${imagePath(name)}/json`).catch(accepting(400, 404));
+      // The check of the whole plan names a refused image together with all else.
+      const local = await api.get<object>(`/images/${imagePath(name)}/json`).catch(accepting(400, 403, 404));
       const lookUp = once(() => pinImage(api, name, env, SILENT));
       const asked = new Map<string, ChosenImage['volumes']>();
       const volumesOf = async (reference: string, asksRegistry: boolean) => {

@@ -1,5 +1,6 @@
 // The releases of a stack. A config stands beside each, with the specs as JSON in gzip. Secrets are in it only by name.
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { HIDDEN } from '../../shared/api/access.ts';
 import {
   RELEASE_AUTHOR_LABEL,
   RELEASE_CAUSE_LABEL,
@@ -16,7 +17,7 @@ import type { Client } from '../client/client.ts';
 import type { DataObject, ServiceSpec } from '../client/types.ts';
 import { CliError } from '../errors.ts';
 import { ownImages } from './images.ts';
-import { IMAGE_ID_LABEL, isStopped, type StackSpecs, without } from './model.ts';
+import { IMAGE_ID_LABEL, isStopped, STACK_LABEL, type StackSpecs, without } from './model.ts';
 import { ofStack, stackPath, unlessOlder } from './read_cluster.ts';
 
 const MAX_SPECS_BYTES = 256 * 1024 * 1024;
@@ -77,6 +78,12 @@ export function imageLines(services: readonly ServiceSpec[]): readonly string[] 
 }
 
 export function specsOf({ config: { Spec } }: Release): StackSpecs {
+  if (Spec.Data === Buffer.from(HIDDEN).toString('base64')) {
+    const stack = Spec.Labels?.[STACK_LABEL];
+    throw new CliError(
+      `the releases of stack ${stack} are hidden from your grant: this needs the role deploy for it`,
+    );
+  }
   try {
     const packed = Buffer.from(Spec.Data ?? '', 'base64');
     return JSON.parse(gunzipSync(packed, { maxOutputLength: MAX_SPECS_BYTES }).toString());

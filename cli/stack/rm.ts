@@ -14,6 +14,7 @@ import { stackName } from './daily/target.ts';
 import { DATA_KINDS, dataMounts, ofFirstSlot, STACK_LABEL, volumeLabels } from './model.ts';
 import { usersOutside } from './network_users.ts';
 import { ownImagePaths } from './plan/old_releases.ts';
+import { refuseMissingRights } from './plan/rights.ts';
 import {
   accepting,
   callEach,
@@ -88,6 +89,7 @@ async function remove(
   isDetached: boolean,
 ): Promise<void> {
   const { api, stdout, stderr } = context;
+  await refuseMissingRights(api, { RemovedServices: (await stackServices(api, stack)).map(({ ID }) => ID) });
   await beginRemoval(context, stack);
   const releases = await readReleases(api, stack);
   const removed = new AbortController();

@@ -98,6 +98,7 @@ export async function buildApi(
   const tools = {
     log,
     random: dependencies.random ?? systemRandom,
+    recorder,
     upgrades: new Upgrades(
       { app, log },
       {

@@ -3,12 +3,14 @@
 import type { FastifyInstance } from 'fastify';
 import type { Logger } from '../../shared/log.ts';
 import type { Random } from '../../shared/random.ts';
+import type { Recorder } from './audit/recorder.ts';
 import type { Upgrades } from './upgrades.ts';
 
 export interface RouteTools {
   readonly log: Logger;
   /** For names that the client leaves to the daemon. */
   readonly random: Random;
+  readonly recorder: Pick<Recorder, 'noteRefusal'>;
   /** For calls whose connection leaves HTTP. */
   readonly upgrades: Upgrades;
 }

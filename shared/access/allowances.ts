@@ -78,6 +78,7 @@ const KINDS = {
   service: NAME,
   alias: NAME,
   image: { ...NAME, form: 'the name of an image, or its beginning with * at the end' },
+  'image-ro': { ...NAME, form: 'the name of an image, or its beginning with * at the end' },
   download: {},
   backup: {},
   domain: HOST,

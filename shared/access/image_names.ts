@@ -6,6 +6,8 @@ import { type Allowance, coversStack, type GrantSpec } from '../model/access.ts'
 
 export type NameOwner =
   | { readonly kind: 'own' }
+  /** Another's, which an admin lets this grant use. */
+  | { readonly kind: 'lent' }
   /** Every grant may use it, and none may give it to an image. */
   | { readonly kind: 'shared' }
   /** The stack may be a pattern, or empty if it is gone. */
@@ -32,7 +34,14 @@ export function looksOwned(name: Reference): boolean {
   return stemOf(name).includes('-');
 }
 
-export function ownerOfName(name: Reference, { grant, allowances, stacks, users }: NameFacts): NameOwner {
+export function ownerOfName(name: Reference, facts: NameFacts): NameOwner {
+  const owner = holderOf(name, facts);
+  const lends = ({ kind, value, stack }: Allowance) =>
+    kind === 'image-ro' && isMatch(value, repositoryName(name)) && sharesStack(facts.grant, stack);
+  return owner.kind !== 'own' && facts.allowances.some(lends) ? { kind: 'lent' } : owner;
+}
+
+function holderOf(name: Reference, { grant, allowances, stacks, users }: NameFacts): NameOwner {
   const repository = repositoryName(name);
   const given = allowances.filter(({ kind, value }) => kind === 'image' && isMatch(value, repository));
   if (given.some(({ stack }) => sharesStack(grant, stack))) {
@@ -48,7 +57,9 @@ export function ownerOfName(name: Reference, { grant, allowances, stacks, users 
   // A grant for `shop-*` must not get the image shop-api-server of stack shop by making a stack shop-api.
   const used = longestClaim(users.filter(isForeign), stem);
   const foreign = used ?? longestClaim(stacks.filter(isForeign), stem);
-  if (foreign !== undefined && (used !== undefined || foreign.length >= (own?.length ?? 0))) {
+  // The first build of a preview `shop-x` comes before its stack exists, and its name begins as those of `shop` do.
+  const ownLength = own === undefined ? 0 : own.length + Number(own.pattern.endsWith('*'));
+  if (foreign !== undefined && (used !== undefined || foreign.length >= ownLength)) {
     return { kind: 'foreign', stack: foreign.pattern };
   }
   if (own !== undefined) {
@@ -89,7 +100,7 @@ function longestClaim(patterns: readonly string[], stem: string) {
   const claims = patterns.map((pattern) => {
     const isOpen = pattern.endsWith('*');
     const beginning = dashed(isOpen ? pattern.slice(0, -1) : `${pattern}-`);
-    const holds = stem.startsWith(beginning) && stem.includes('-', beginning.length - 1);
+    const holds = stem.startsWith(beginning) && stem.includes('-', beginning.length - Number(!isOpen));
     return { pattern, length: beginning.length, holds };
   });
   return claims

@@ -1,9 +1,11 @@
 // Finds the old releases of a stack, with the secrets, configs and images that only they need. Pure.
 import { isGood } from '../../../shared/api/stack_history.ts';
+import { SERVICE_KEY_LABEL } from '../../../shared/api/stack_labels.ts';
+import { shortName } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
-import { ownImages } from '../images.ts';
-import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames } from '../model.ts';
+import { builtName, isBuiltImage, ownImages } from '../images.ts';
+import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames, STACK_LABEL } from '../model.ts';
 import { releasesAmong, specsOf } from '../releases.ts';
 
 /** The last good one stays besides. */
@@ -24,7 +26,7 @@ export function oldObjects(
     ...releases.filter((one) => !old.includes(one)).flatMap((one) => specsOf(one).services),
     ...cluster.services.flatMap(({ Spec, PreviousSpec = Spec }) => [Spec, PreviousSpec]),
   ];
-  const images = new Set(kept.flatMap(ownImagePaths));
+  const images = new Set(kept.flatMap(ownImages).map(pathOf));
   const unusedData = DATA_KINDS.flatMap((kind) => {
     const used = new Set(kept.flatMap((spec) => dataNames(spec, kind)));
     return cluster.data[kind]
@@ -40,7 +42,15 @@ export function oldObjects(
   };
 }
 
-/** The API's paths of the images that a deploy has made for the service. */
+/** The API's paths of the images that a deploy has made for the service. Its `image` may name the build of another one. */
 export function ownImagePaths(spec: ServiceSpec): readonly string[] {
-  return ownImages(spec).map((name) => `/images/${imagePath(name)}`);
+  const stack = spec.Labels?.[STACK_LABEL] ?? '';
+  const built = builtName(stack, spec.Labels?.[SERVICE_KEY_LABEL] ?? shortName(stack, spec.Name));
+  return ownImages(spec)
+    .filter((name) => !isBuiltImage(name) || name.startsWith(`${built}:`))
+    .map(pathOf);
+}
+
+function pathOf(image: string): string {
+  return `/images/${imagePath(image)}`;
 }

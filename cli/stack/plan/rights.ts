@@ -34,6 +34,11 @@ export async function checkRights(api: Client, plan: Plan, cluster: ClusterState
     Secrets: payloads('secret'),
     Configs: payloads('config'),
   };
+  await refuseMissingRights(api, body);
+}
+
+/** @param body what the command is about to make and remove */
+export async function refuseMissingRights(api: Client, body: object): Promise<void> {
   await api.post('/skein/dry-run/rights', { body }).catch((error: unknown) => {
     if (!(error instanceof ApiError)) {
       throw error;

@@ -4,7 +4,7 @@ import { outsideStacks } from '../../../shared/access/errors.ts';
 import { excessesAmong, knowingOnly, refuseExcesses, scopeOf } from '../../../shared/access/excess.ts';
 import { volumeReach } from '../../../shared/access/reach/mounts.ts';
 import { stackOf } from '../../../shared/access/reach/reach.ts';
-import { SkeinError } from '../../../shared/errors.ts';
+import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { Intent } from '../../../shared/protocol/access.ts';
 import type { CreateVolume, LocalVolume } from '../../../worker/volume/api.ts';
@@ -12,7 +12,7 @@ import type { ClusterBackend } from '../backend.ts';
 import { callContext } from '../request.ts';
 import { limitedCallerOf } from './caller.ts';
 
-const NOTHING: Intent = {
+export const NO_INTENT: Intent = {
   services: [],
   removedServices: [],
   networks: [],
@@ -28,7 +28,20 @@ export async function judgeIntent(
   read: () => Partial<Intent>,
 ): Promise<void> {
   if (limitedCallerOf(reply.request.raw) !== undefined) {
-    await node.access().judge({ ...NOTHING, ...read() }, callContext(reply));
+    await node.access().judge({ ...NO_INTENT, ...read() }, callContext(reply));
+  }
+}
+
+/** One error names all that the checks refuse. */
+export async function refuseTogether(checks: readonly Promise<void>[]): Promise<void> {
+  const errors = (await Promise.allSettled(checks))
+    .filter((one) => one.status === 'rejected')
+    .map(({ reason }) => reason);
+  const other = errors.find((error) => !(error instanceof SkeinError && error.kind === 'denied'));
+  if (errors.length > 0) {
+    throw (
+      other ?? new SkeinError('denied', errors[0].code, [...new Set(errors.map(errorMessage))].join('\n'))
+    );
   }
 }
 

@@ -19,6 +19,7 @@ import type { Query } from '../request.ts';
 import type { VolumeBackend } from '../volumes/volumes.ts';
 import type { Caller } from './caller.ts';
 import { refuseClosedTask } from './closed_task.ts';
+import { NO_INTENT } from './intents.ts';
 import { requireAdmin, requireStack } from './refusals.ts';
 import { isPublicLabel } from './shown/labels.ts';
 
@@ -161,9 +162,19 @@ export async function volumeInQuery(asked: Asked): Promise<Located> {
   return locateVolume((await nodeInQuery(asked)).nodeId, asked.query.string('name'), asked);
 }
 
-async function locateVolume(nodeId: Id, name: string, { backend, context }: Asked): Promise<Located> {
-  const stack = stackOf(await volumeAt(nodeId, name, backend, context().signal));
-  return { nodeId, stack, what: `volume ${name}` };
+async function locateVolume(nodeId: Id, name: string, asked: Asked): Promise<Located> {
+  const labelled = stackOf(await volumeAt(nodeId, name, asked.backend, asked.context().signal));
+  return { nodeId, stack: labelled || (await stackByName(name, asked)), what: `volume ${name}` };
+}
+
+/** A restore under another name makes a volume without labels. The leader knows whether a stack with a longer name has it. */
+async function stackByName(name: string, { caller, backend, context }: Asked): Promise<string> {
+  const prefixes = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
+  const stack = prefixes.findLast((prefix) => ownsStack(caller.grant.spec, prefix));
+  if (stack !== undefined) {
+    await backend.node.access().judge({ ...NO_INTENT, volumes: [name] }, context());
+  }
+  return stack ?? '';
 }
 
 /** @throws SkeinError `volume-not-found` */

@@ -15,6 +15,7 @@ import type { AuditFiles } from '../../access/audit_files.ts';
 import { callerOf, keyHolderOf } from '../access/caller.ts';
 import { isFromManager, ownName } from '../client_name.ts';
 import type { RemoteBackend } from '../remote/remote_containers.ts';
+import { Query } from '../request.ts';
 import type { RoutedUpgrade } from '../upgrades.ts';
 import { isKept } from './actions.ts';
 import { errorOf, noteError } from './call_error.ts';
@@ -115,6 +116,16 @@ export class Recorder {
       }
       throw error;
     }
+  }
+
+  /** For a refusal within a connection that has left HTTP, as those of buildx have. */
+  noteRefusal(request: IncomingMessage, route: string, error: unknown): void {
+    const query = new Query({ query: {} });
+    this.writeIfRefused(
+      request,
+      () => ({ method: request.method ?? '', path: route, params: {}, query }),
+      error,
+    );
   }
 
   private follow(request: FastifyRequest, { raw: response }: FastifyReply): void {

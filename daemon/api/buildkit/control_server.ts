@@ -84,6 +84,7 @@ export class ControlServer {
     'grpc.max_concurrent_streams': CALLS_MAX,
   });
   private readonly injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
+  private onError: ((error: unknown) => void) | undefined;
 
   constructor(dependencies: BuildKitDependencies) {
     this.dependencies = dependencies;
@@ -110,7 +111,7 @@ export class ControlServer {
             .toString('base64');
           return { result: { reference: { id, graph: request.graph } } };
         }
-        const id = await (await this.buildOf(call)).run(request, call.signal);
+        const id = await this.run(await this.buildOf(call), request, call.signal);
         return { result: { reference: { id, graph: graphOf(id) } } };
       }),
       statFile: unary<'FileRequest', 'FileAnswer'>(async (request, call) => ({
@@ -135,8 +136,12 @@ export class ControlServer {
     });
   }
 
-  /** The caller closes the connection when the daemon stops. */
-  serve(connection: Duplex): void {
+  /**
+   * The caller closes the connection when the daemon stops.
+   * @param onError hears why builds fail, until the next connection comes. grpc-js does not tell a call's connection
+   */
+  serve(connection: Duplex, onError: (error: unknown) => void): void {
+    this.onError = onError;
     this.injector.injectConnection(connection);
   }
 
@@ -170,7 +175,7 @@ export class ControlServer {
     const remove = this.builds.add(request.ref, build);
     try {
       if (request.frontend !== '' || request.graph !== null) {
-        await build.run({ ...request, inputs: {} }, signal);
+        await this.run(build, { ...request, inputs: {} }, signal);
       } else {
         const failure = await untilAborted(build.ended.value, signal);
         if (failure !== undefined) {
@@ -182,6 +187,13 @@ export class ControlServer {
       build.feed.close();
       void endsWithin(this.dependencies.clock, WATCH_MS, build.watched.value).then(remove);
     }
+  }
+
+  private run(build: OpenBuild, frontend: Received<'FrontendRequest'>, signal: AbortSignal): Promise<string> {
+    return build.run(frontend, signal).catch((error: unknown) => {
+      this.onError?.(error);
+      throw error;
+    });
   }
 
   private async readFile({ reference, path }: Received<'FileRequest'>, { signal }: Call): Promise<Buffer> {

@@ -35,7 +35,7 @@ const BUILDKIT = '2';
 export function buildRoutes(
   app: FastifyInstance,
   backend: BuildBackend,
-  { log, random, upgrades }: RouteTools,
+  { log, random, recorder, upgrades }: RouteTools,
 ): void {
   const { builder, images } = backend;
   const servicesOf = buildServices(backend, { log, random });
@@ -43,7 +43,8 @@ export function buildRoutes(
   upgrades.add('POST', '/grpc', (upgrade) => {
     const { connection } = takeUpgraded(upgrade);
     switchToHttp2(connection);
-    servicesOf(upgrade.request).control().serve(connection);
+    const onError = (error: unknown) => recorder.noteRefusal(upgrade.request, '/grpc', error);
+    servicesOf(upgrade.request).control().serve(connection, onError);
   });
 
   upgrades.add('POST', '/session', (upgrade) => {

@@ -34,7 +34,7 @@ function createService(as: string, Name: string, Image: string, Mounts: object[]
 /** Runs the command that a refusal advises. */
 async function followAdvice(refusal: string): Promise<void> {
   const [, stack, kind, value = ''] =
-    /skein access allow '?([^ ']+)'? (\w+)(?:=([^"\\]+))?/.exec(refusal) ?? [];
+    /skein access allow '?([^ ']+)'? ([\w-]+)(?:=([^"\\]+))?/.exec(refusal) ?? [];
   const before = bed.backend.accessBook.allowances.length;
   expect(
     await ask('root', `POST /skein/access/allowances?stack=${stack}&kind=${kind}&value=${value}`),
@@ -124,6 +124,30 @@ describe("another stack's image", () => {
     expect(await createService('ci', 'shop_loot', 'base:1', [mount])).toContain(
       'stack billing has the image name',
     );
+  });
+
+  it('leaves a preview its first build, beside the live stack', async () => {
+    const named = (name: string) => build('previews', 'FROM scratch\nENV A=preview', `t=${name}`);
+    expect(await named('billing-fix-1-web:build-0123456789ab')).toContain('Successfully tagged');
+    for (const name of ['billing-web', 'billing-api-server:2']) {
+      expect(await named(name)).toContain('stack billing has the image name');
+    }
+  });
+
+  it('is named together with all else that a plan lacks, and its advice only lends it', async () => {
+    await build('root', 'FROM scratch\nENV BASE=java', 't=billing-java:1');
+    const ContainerSpec = {
+      Image: 'billing-java:1',
+      Mounts: [{ Type: 'bind', Source: '/srv', Target: '/srv' }],
+    };
+    const Labels = { 'com.docker.stack.namespace': 'shop' };
+    const Services = [{ Name: 'shop_x', Labels, TaskTemplate: { ContainerSpec } }];
+    expect(await ask('ci', 'POST /skein/dry-run/rights', { Services })).toMatch(
+      /^403.*bind=\/srv.*image-ro=billing-java/,
+    );
+    await followAdvice(await createService('ci', 'shop_java', 'billing-java:1'));
+    expect(await createService('ci', 'shop_java', 'billing-java:1')).toMatch(/^201/);
+    expect(await ask('ci', 'DELETE /images/billing-java:1')).toMatch(/^403/);
   });
 
   it('is not won by a stack with a longer name', async () => {

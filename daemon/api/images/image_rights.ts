@@ -1,5 +1,6 @@
 // What one request of a grant without all rights may do with images: which it may read or run, and which names it may give.
 // An image is closed if a name of it is another stack's. So its id, or a second name, opens nothing.
+import type { AllowanceKind } from '../../../shared/access/allowances.ts';
 import { needsAllowance } from '../../../shared/access/errors.ts';
 import {
   isSameThing,
@@ -69,9 +70,7 @@ export class ImageRights {
   async checkUse(reference: string): Promise<void> {
     const { images, accessBook } = this.backend;
     const name = parseNameIfValid(reference);
-    if (name !== undefined) {
-      this.refuseForeign(name, await this.ownerOf(name));
-    }
+    await this.checkName(reference);
     const ofRepository = (image: LocalImage) =>
       name !== undefined &&
       isRepository(name) &&
@@ -84,13 +83,21 @@ export class ImageRights {
     }
   }
 
+  /** For a plan, whose images need not exist yet. @throws SkeinError `denied` */
+  async checkName(reference: string): Promise<void> {
+    const name = parseNameIfValid(reference);
+    if (name !== undefined) {
+      this.refuseForeign(name, await this.ownerOf(name));
+    }
+  }
+
   /** To give the name to an image, or to take it away. @throws SkeinError `denied` */
   async checkNaming(text: string): Promise<void> {
     const name = withDefaultTag(parseName(text));
     const owner = await this.ownerOf(name);
-    this.refuseForeign(name, owner);
-    if (owner.kind === 'shared') {
-      throw this.needsName(name, `all stacks share the image name ${repositoryName(name)}`);
+    this.refuseForeign(name, owner, 'image');
+    if (owner.kind !== 'own') {
+      throw this.needsName(name, `other stacks share the image name ${repositoryName(name)}`, 'image');
     }
     const isSame = (used: Reference) => fullName({ ...withDefaultTag(used), digest: '' }) === fullName(name);
     const user = (await this.services()).find(
@@ -122,8 +129,11 @@ export class ImageRights {
     const known = new Set(before === undefined ? [] : namesIn(before));
     for (const reference of namesIn(container).filter((one) => !known.has(one))) {
       this.refuseId(reference);
-      await this.checkUse(reference);
       const name = parseName(reference);
+      if (await this.isOwnWithItsId(name)) {
+        continue;
+      }
+      await this.checkUse(reference);
       if (name.digest !== '' && this.backend.images.find(name.digest) === undefined) {
         await this.checkIdElsewhere(name);
       }
@@ -135,14 +145,21 @@ export class ImageRights {
     this.backend.accessBook.madeImages.add(this.grant.id, imageId);
   }
 
-  private async checkIdElsewhere(name: Reference): Promise<void> {
-    const { leader, pinner } = this.backend.clusterImages;
-    const asked = { id: name.digest, likeness: '', architecture: '', origin: 'made', names: [] } as const;
-    if ((await leader.review([asked], this.signal)).get(name.digest)?.isElsewhere !== true) {
-      return;
-    }
+  /** Only the node that has made such an image has its name. Here it may be a copy without one. */
+  private async isOwnWithItsId(name: Reference): Promise<boolean> {
+    return name.digest !== '' && (await this.ownerOf(name)).kind === 'own' && (await this.hasThatId(name));
+  }
+
+  private async hasThatId(name: Reference): Promise<boolean> {
+    const { pinner } = this.backend.clusterImages;
     const { claims } = await pinner.claims(familiarName({ ...name, digest: '' }), this.signal);
-    if (!claims.some(({ pin }) => pin.id === name.digest)) {
+    return claims.some(({ pin }) => pin.id === name.digest);
+  }
+
+  private async checkIdElsewhere(name: Reference): Promise<void> {
+    const asked = { id: name.digest, likeness: '', architecture: '', origin: 'made', names: [] } as const;
+    const verdicts = await this.backend.clusterImages.leader.review([asked], this.signal);
+    if (verdicts.get(name.digest)?.isElsewhere === true && !(await this.hasThatId(name))) {
       throw this.closed(`${name.digest} is the id of an image with another name`);
     }
   }
@@ -156,7 +173,7 @@ export class ImageRights {
     // Its registry would give it to others too. And so a further name closes no public image for everybody else.
     const isPulled =
       repoDigests.length > 0 && owners.slice(repoTags.length).some(({ kind }) => kind === 'shared');
-    if (!isPulled && !owners.some(({ kind }) => kind === 'own')) {
+    if (!isPulled && !owners.some(({ kind }) => kind === 'own' || kind === 'lent')) {
       for (const [at, name] of names.entries()) {
         this.refuseForeign(name, owners[at]);
       }
@@ -180,18 +197,22 @@ export class ImageRights {
     }
   }
 
-  private refuseForeign(name: Reference, owner: NameOwner | undefined): void {
+  private refuseForeign(
+    name: Reference,
+    owner: NameOwner | undefined,
+    kind: AllowanceKind = 'image-ro',
+  ): void {
     if (owner?.kind === 'foreign') {
       const stack = owner.stack === '' ? 'another stack' : `stack ${owner.stack}`;
-      throw this.needsName(name, `${stack} has the image name ${repositoryName(name)}`);
+      throw this.needsName(name, `${stack} has the image name ${repositoryName(name)}`, kind);
     }
   }
 
-  private needsName(name: Reference, what: string): SkeinError {
+  private needsName(name: Reference, what: string, kind: AllowanceKind): SkeinError {
     const { spec } = this.grant;
     return needsAllowance(spec, what, {
       stack: spec.stacks[0] ?? '',
-      kind: 'image',
+      kind,
       value: repositoryName(name),
     });
   }

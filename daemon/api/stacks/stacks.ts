@@ -7,7 +7,8 @@ import type { Release } from '../../../shared/model/stack.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { StackView } from '../../../shared/protocol/stacks.ts';
-import { judgeIntent } from '../access/intents.ts';
+import { imageRights } from '../images/image_rights.ts';
+import { judgeIntent, refuseTogether } from '../access/intents.ts';
 import { authorName } from '../client_name.ts';
 import { timestamp } from '../fields.ts';
 import { readSwarmNetwork } from '../networks/networks.ts';
@@ -62,16 +63,21 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
   });
 
   app.post('/skein/dry-run/rights', async (request, reply) => {
-    await judgeIntent(backend.node, reply, () => {
+    const rights = imageRights(backend, callContext(reply));
+    if (rights !== undefined) {
       const json = body(request, 'Intent');
-      return {
+      const intent = {
         services: json.objects('Services').map(readServiceSpec),
         removedServices: json.strings('RemovedServices'),
         networks: json.objects('Networks').map((one) => readSwarmNetwork(one, backend)),
         secrets: json.objects('Secrets').map(readSecretSpec),
         configs: json.objects('Configs').map(readConfigSpec),
       };
-    });
+      await refuseTogether([
+        judgeIntent(backend.node, reply, () => intent),
+        ...intent.services.map(({ task }) => rights.checkName(task.container.image)),
+      ]);
+    }
     return reply.code(204).send();
   });
 

@@ -68,6 +68,8 @@ chmod +x "$work/bin/ssh"
 export PATH="$work/bin:$PATH" XDG_CONFIG_HOME="$work/config" SKEIN_CONTEXT="${DEPLOY_CONTEXT:-ci}"
 
 if [ -n "${DEPLOY_PACKAGE:-}" ]; then
+  # npm would take ci/skein-cli.tgz for a repository on GitHub.
+  case $DEPLOY_PACKAGE in /* | *://*) ;; *) DEPLOY_PACKAGE=./$DEPLOY_PACKAGE ;; esac
   npm install --global --prefix "$work" --ignore-scripts --no-audit --no-fund --loglevel=error "$DEPLOY_PACKAGE"
 fi
 command -v skein >/dev/null || die 'skein is missing: set DEPLOY_PACKAGE to the path of skein-cli-VERSION.tgz'

@@ -83,10 +83,10 @@ export function stackOf({ labels }: Pick<Annotations, 'labels'>): string {
 
 /** `shop_x_data` is a name of the stack `shop_x` if that exists, else of `shop`. */
 export function isOwnName(name: string, { stack, surroundings, isOwn }: Scope): boolean {
-  const owner = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index)).findLast(
-    (prefix) => prefix === stack || surroundings.hasStack(prefix),
-  );
-  return owner !== undefined && isOwn(owner);
+  const prefixes = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
+  const owner = prefixes.findLast((prefix) => prefix === stack || surroundings.hasStack(prefix));
+  // A stack that is gone may have left its volumes, and the grant could make it again.
+  return owner === undefined ? prefixes.some(isOwn) : isOwn(owner);
 }
 
 /** @param found the object of this name, if it is known */

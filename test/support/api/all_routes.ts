@@ -33,7 +33,12 @@ export async function allRoutes(
   );
   upgrades.add = (method, path) => note(method, path, true);
   for (const routes of groups) {
-    routes(app, backend, { log: silentLogger, random: seededRandom(1), upgrades });
+    routes(app, backend, {
+      log: silentLogger,
+      random: seededRandom(1),
+      upgrades,
+      recorder: { noteRefusal: () => {} },
+    });
   }
   await app.ready();
   await app.close();
