@@ -137,6 +137,14 @@ exec "${process.execPath}" -e 'process.stdin.pipe(net.connect(process.argv[1].sl
     );
   });
 
+  it('says once what is wrong with all hosts', async () => {
+    const { run, store, home, write } = contextBed();
+    write('bin/ssh', "#!/bin/sh\necho 'Permission denied (publickey).' >&2; exit 255\n");
+    store.write('prod', { Addresses: ['ssh://h1', 'ssh://h2'] });
+    const { stderr } = await run(LIST, { env: { PATH: join(home, 'bin') } });
+    expect(stderr).toMatch(/^each manager of context prod fails in the same way: .+\n$/);
+  });
+
   it("keeps the user's own sharing of logins", async () => {
     expect(await loginsFor(['h1'], { SETTINGS: 'controlpath /home/me/.ssh/c' })).toBe('h1 batch\n');
   });

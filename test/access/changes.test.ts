@@ -273,3 +273,13 @@ describe('skein stack deploy', () => {
     expect(again.code, again.stderr).toBe(0);
   });
 });
+
+it('skein stack rm removes nothing of a stack in which an admin has let a service reach outside', async () => {
+  await bed.addGrant({ name: 'blog', role: 'deploy', stacks: ['blog'] });
+  await bed.must(ROOT, 'POST /services/create', serviceOf('blog_web'));
+  const Container = { Mounts: [{ Type: 'bind', Source: '/srv/blog', Target: '/srv' }] };
+  await bed.must(ROOT, 'POST /services/create', serviceOf('blog_agent', { Container }));
+  const { code, stderr } = await bed.run('--as', 'blog', 'stack', 'rm', 'blog');
+  expect([code, stderr]).toEqual([1, expect.stringContaining('Nothing was changed.')]);
+  await bed.must(ROOT, 'GET /services/blog_web');
+});

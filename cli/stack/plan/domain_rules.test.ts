@@ -69,6 +69,14 @@ it('says when a protected path falls to an open service', async () => {
   ]);
 });
 
+it('says nothing of a protected path whose service stays as an orphan', async () => {
+  const open = { web: at('a.test') };
+  const before = { ...open, admin: at('a.test/admin', { allow: '192.0.2.7' }) };
+  const cluster = deployed(await wantedOf(before));
+  const { warnings } = makePlan(await wantedOf(open, { cluster }), cluster, { prune: false });
+  expect(warnings.join()).not.toContain('removes the');
+});
+
 it.each<[Services, RegExp, string?]>([
   [
     { a: { labels: { 'skein.domian.login': 'users' } } },

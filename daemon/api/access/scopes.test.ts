@@ -197,6 +197,15 @@ describe('a volume', () => {
     await bed.there.backend.volumes.remove('shop_new');
   });
 
+  it('without labels belongs to the stack of its name', async () => {
+    for (const name of ['shop_restored', 'bank_restored']) {
+      await bed.here.backend.volumes.create({ name, driver: 'local', labels: {}, options: {} });
+    }
+    expect(await ask('ci', 'DELETE /volumes/bank_restored')).toMatch(/^403 /);
+    expect(await ask('ci', 'DELETE /volumes/shop_restored')).toBe('204 ');
+    await bed.here.backend.volumes.remove('bank_restored');
+  });
+
   it('is listed only with its stack', async () => {
     const { Volumes } = JSON.parse((await bed.ask('teller', `GET /skein/node/volumes?node=${WORKER}`)).text);
     expect(Volumes).toMatchObject([{ Name: 'bank_data' }]);
