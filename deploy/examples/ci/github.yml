@@ -2,7 +2,7 @@
 name: deploy
 on:
   push:
-    branches: ['**']
+    branches: ["**"]
   delete:
 permissions:
   contents: read
