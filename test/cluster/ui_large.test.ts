@@ -46,7 +46,7 @@ async function largeStore(): Promise<Store> {
   return store;
 }
 
-/** Serves the overview, and leaves other calls open. It counts requests and lines. */
+/** Serves the overview and the user's role, and leaves other calls open. It counts requests and lines. */
 async function serveOverview(store: Store) {
   const overview = new Overview({
     store,
@@ -59,7 +59,10 @@ async function serveOverview(store: Store) {
     traffic += 1;
     const closing = new AbortController();
     response.once('close', () => closing.abort());
-    if (request.url === '/skein/overview') {
+    if (request.url === '/skein/access/self') {
+      response.setHeader('content-type', 'application/json');
+      response.end(JSON.stringify({ Name: '', Role: 'admin', Stacks: ['*'] }));
+    } else if (request.url === '/skein/overview') {
       for await (const { json } of overview.watch({ peer: { kind: 'local' }, signal: closing.signal })) {
         traffic += 1;
         response.write(`${json}\n`);

@@ -18,7 +18,7 @@ const oldNode = condaTool('node-18');
 /** All that the package may hold. */
 const MAY_HOLD = [
   /^(LICENSE|README\.md|package\.json)$/,
-  /^bin\/(skein|skeind|node_version\.js|libc_version\.js|cached_script\.js|package\.json)$/,
+  /^bin\/(skein|skeind|node_version\.js|libc_version\.js|cached_script\.js|ssh_command\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
   /^dist\/(cli|daemon|manager)\/bundle\.js\.\w+$/,
   /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
