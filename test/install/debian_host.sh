@@ -18,6 +18,8 @@ BOOT_SECONDS=120
 INSTALLED=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl${NUMBER:+,openssh-server,sudo,iproute2,iptables,jq}
 # What the package depends on and recommends, HAProxy, and restic and rsync for servers. apt finds them on the host as if it had fetched them.
 FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic rsync})
+# Part of a cached root's name, so that other packages give another root.
+CONTENT=$(cksum <<<"$INSTALLED ${FETCHED[*]}" | cut -d' ' -f1)
 
 die() { printf 'debian host: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || die "must run as root"
@@ -97,7 +99,7 @@ boot() { # ROOT
 }
 
 command_up() { # SUITE
-  local end group pid file=$CACHE/${1:-}${NUMBER:+-server-2}.tar
+  local end group pid file=$CACHE/${1:-}-$CONTENT.tar
   [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "up needs bookworm or trixie"
   make_root "$1" "$file"
   command_down
