@@ -181,8 +181,8 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout:
   it('brings a cluster back from its backups', async () => {
     const keys = join(folder, 'backup.env');
     const two = ['--package', newer, 'root@h1', 'admin@h2'];
-    const wipe = () =>
-      onAll('skein swarm leave --force && skein system prune -af && skein volume prune -af || true');
+    const newDisk = 'systemctl stop skeind && rm -rf /var/lib/skein && systemctl start skeind';
+    const wipe = () => onAll(`skein swarm leave --force && ${newDisk} || true`);
     writeFileSync(keys, 'RESTIC_PASSWORD=of-restic\nSKEIN_PASSPHRASE=of-the-managers\n');
     await run(`${projectRoot}deploy/web-image.sh`, [join(folder, 'web.tar')]);
     await servers.put(1, keys, join(folder, 'key'), servers.knownHosts, join(folder, 'web.tar'));
