@@ -15,6 +15,7 @@ import { volumeReach } from '../../shared/access/reach/mounts.ts';
 import { networkReach } from '../../shared/access/reach/networks.ts';
 import {
   isOwnName,
+  possibleStacks,
   type Reach,
   type Scope,
   stackOf,
@@ -135,7 +136,7 @@ export class Warden {
       volumeReach(request, this.scopeOf({ name, labels: { [STACK_LABEL]: stack } })).every(
         ({ kind }) => kind !== undefined && kind !== 'volume',
       );
-    if (!Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index)).some(isOwnIn)) {
+    if (!possibleStacks(name).some(isOwnIn)) {
       const message = `volume ${name} belongs to none of the stacks that ${grant.name} has: ${grant.stacks.join(', ')}`;
       throw new SkeinError('denied', 'outside-stacks', message);
     }

@@ -1,6 +1,6 @@
 // Finds the object of a request and its stack, and refuses the objects of other stacks. A scope returns the object's whole
 // id, so the route and the forwarder cannot mean another one.
-import { stackOf } from '../../../shared/access/reach/reach.ts';
+import { possibleStacks, stackOf } from '../../../shared/access/reach/reach.ts';
 import { carrierName } from '../../../shared/api/shipped_files.ts';
 import { assert, SkeinError } from '../../../shared/errors.ts';
 import { taskContainerId } from '../../../shared/ids.ts';
@@ -169,8 +169,7 @@ async function locateVolume(nodeId: Id, name: string, asked: Asked): Promise<Loc
 
 /** A restore under another name makes a volume without labels. The leader knows whether a stack with a longer name has it. */
 async function stackByName(name: string, { caller, backend, context }: Asked): Promise<string> {
-  const prefixes = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
-  const stack = prefixes.findLast((prefix) => ownsStack(caller.grant.spec, prefix));
+  const stack = possibleStacks(name).findLast((prefix) => ownsStack(caller.grant.spec, prefix));
   if (stack !== undefined) {
     await backend.node.access().judge({ ...NO_INTENT, volumes: [name] }, context());
   }

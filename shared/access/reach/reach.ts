@@ -81,9 +81,14 @@ export function stackOf({ labels }: Pick<Annotations, 'labels'>): string {
   return labelValue(labels, STACK_LABEL);
 }
 
+/** `shop` and `shop_x` for the name `shop_x_data`. */
+export function possibleStacks(name: string): readonly string[] {
+  return Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
+}
+
 /** `shop_x_data` is a name of the stack `shop_x` if that exists, else of `shop`. */
 export function isOwnName(name: string, { stack, surroundings, isOwn }: Scope): boolean {
-  const prefixes = Array.from(name.matchAll(/_/g), ({ index }) => name.slice(0, index));
+  const prefixes = possibleStacks(name);
   const owner = prefixes.findLast((prefix) => prefix === stack || surroundings.hasStack(prefix));
   // A stack that is gone may have left its volumes, and the grant could make it again.
   return owner === undefined ? prefixes.some(isOwn) : isOwn(owner);
