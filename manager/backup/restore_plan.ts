@@ -8,6 +8,7 @@ import type { Task } from '../../shared/model/task.ts';
 import { dataText, waitsForData } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup, RestoreWish } from '../../shared/protocol/backup.ts';
 import { absence } from '../../shared/task_volumes.ts';
+import { shellWord } from '../../shared/text.ts';
 import { invalid, precondition } from '../control/errors.ts';
 import { resolve } from '../control/reference.ts';
 import { adviceWithoutFiles } from '../advice/advice_backups.ts';
@@ -43,6 +44,7 @@ import { noteRestoredFiles } from './records.ts';
 interface Wanted {
   readonly names: readonly string[];
   readonly home: Site | undefined;
+  readonly obstacle?: string;
 }
 
 export function planRestore(view: ReadView, wish: RestoreWish): readonly RestoreGroup[] {
@@ -62,7 +64,8 @@ export function planRestore(view: ReadView, wish: RestoreWish): readonly Restore
       return { data, nodeId: '', hostname: '', obstacle: site };
     }
     count(site);
-    const obstacle = obstacleOn(view, site) || (isCopy ? '' : useObstacle(view, wanted.names, site));
+    const obstacle =
+      wanted.obstacle || obstacleOn(view, site) || (isCopy ? '' : useObstacle(view, wanted.names, site));
     const isStopping = obstacle !== '' && areStopping(view, wanted.names, site);
     const problem = isCopy ? undefined : constraintProblem(view, tasksOf(view, wanted), site);
     return {
@@ -155,7 +158,9 @@ function wantedBy(
     home: group[0].copy,
   }));
   if (names.length === 0) {
-    return groups.filter(({ home }) => view.get('node', home.nodeId) === undefined);
+    return groups.flatMap((group) =>
+      view.get('node', group.home.nodeId) === undefined ? group : outOfSight(view, group),
+    );
   }
   const named = new Set(names.flatMap((name) => onlyGroup(view, name, groups) ?? []));
   const homeless = names.filter((name) => ![...named].some((group) => group.names.includes(name)));
@@ -173,6 +178,17 @@ function wantedBy(
     .flatMap((name) => bindingCopies(view, name))
     .find(({ nodeId }) => isNodeAway(view, nodeId));
   return homeless.length === 0 ? wanted : [...wanted, { names: homeless, home: plan }];
+}
+
+/** The node of a restored home may have newer files on a disk that is not mounted. So only a person replaces them. */
+function outOfSight(view: ReadView, { names: all, home }: Wanted & { home: Site }): readonly Wanted[] {
+  const names = all.filter((name) => {
+    const copy = copyOn(view, name, home.nodeId);
+    return copy?.restoredAt !== undefined && copy.trouble !== undefined;
+  });
+  const restore = `skein volume restore ${names.map(shellWord).join(' ')}`;
+  const obstacle = `${home.hostname} lacks the files that were last written, and may have newer ones on a disk that is not mounted. Mount it, or run \`${restore}\``;
+  return names.length === 0 ? [] : [{ names, home, obstacle }];
 }
 
 /** Of several homes of one name, the lost one is meant. */

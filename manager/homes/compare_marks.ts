@@ -9,6 +9,7 @@ import {
   type NodeMark,
 } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, markOf, waitsForData } from '../../shared/model/volumes/volume.ts';
+import type { ReadView } from '../store/api.ts';
 import { learnMark } from './learn_marks.ts';
 import { confirmed, expectedOf, type HomeWriter, managersKnowMarks, withMark } from './marks.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, putCopy, usersOn } from './records.ts';
@@ -54,7 +55,11 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
     return;
   }
   if (isRemoved(on, copy, told)) {
-    forgetCopy(tx, name, nodeId);
+    if (hasRestoredWriter(tx, copy)) {
+      putCopy(tx, name, { ...copy, trouble: 'missing' });
+    } else {
+      forgetCopy(tx, name, nodeId);
+    }
     return;
   }
   const marked = told && isAfterBackup(copy, told) ? confirmed(copy, told.mark) : withMark(on, name, copy);
@@ -111,6 +116,12 @@ function isRemoved({ tx, places }: HomeWriter, copy: Copy, told: NodeMark | unde
   return mark === undefined
     ? places.get(copy.nodeId, told.name) === undefined
     : mark.id === told.mark.id && mark.generation <= told.mark.generation;
+}
+
+/** Such a service may have been removed with its volume. Who brings it back wants its data too, and no empty start. */
+function hasRestoredWriter(view: ReadView, { restoredAt, writers }: Copy): boolean {
+  const services = writers.flatMap(({ service }) => view.byName('service', service));
+  return restoredAt !== undefined && services.some(({ meta }) => meta.createdAt <= restoredAt);
 }
 
 function troubleOf(

@@ -5,6 +5,7 @@ import { isTerminal } from '../../shared/model/task.ts';
 import { isEarlierMark, isSameMark, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import type { WriteTransaction } from '../store/api.ts';
+import { isNodeAway } from './absent_nodes.ts';
 import { confirmed, type HomeWriter, leftBehind } from './marks.ts';
 import { stopUsers } from './release.ts';
 import { copiesOf, copyOn, forgetCopy, hasStarted, isOnNode, putCopy } from './records.ts';
@@ -21,8 +22,10 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
   const kin = copiesOf(tx, name).filter((copy) => copy.storage === 'local' && markOf(copy)?.id === mark.id);
   const former = kin.find((copy) => isSameMark(copy.mark, mark) || isSameMark(copy.nextMark, mark));
   if (former !== undefined) {
+    // A home that was removed after the backup of the state stays lost, so that a restore brings it.
+    const isLost = told.state === 'removed' && former.restoredAt !== undefined;
     // While the other node is up, this one is a clone of its disk.
-    if (own?.state !== 'home' && (tx.get('node', former.nodeId)?.status.state ?? 'down') === 'down') {
+    if (own?.state !== 'home' && !isLost && isNodeAway(tx, former.nodeId)) {
       followHost(tx, nodeId, told, former, kin);
       // The last report of the old entry would show each volume twice.
       on.places.forget(former.nodeId);

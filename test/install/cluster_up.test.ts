@@ -206,6 +206,9 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout:
     expect(await restore()).toContain('Restored volume data on h1');
     await expect.poll(() => servers.sh(1, 'skein exec db.1 /bin/busybox cat /data/file')).toBe('kept');
     expect(await restore()).not.toContain('Restored volume');
+    await onAll('skein swarm leave --force && skein system prune -af && skein volume rm data || true');
+    expect(await restore()).toContain('Restored volume data on h1');
+    await expect.poll(() => servers.sh(1, 'skein exec db.1 /bin/busybox cat /data/file')).toBe('kept');
   });
 
   it('has put no token or key into arguments, and leaves no package behind', async () => {

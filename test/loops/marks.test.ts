@@ -1,6 +1,7 @@
 // The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as their agents would send them.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { replaceManagers } from '../../manager/backup/restore.ts';
+import { planRestore } from '../../manager/backup/restore_plan.ts';
 import { homeClaims } from '../../manager/homes/claims.ts';
 import { issueMark } from '../../manager/homes/marks.ts';
 import { changeHome } from '../../manager/homes/change_home.ts';
@@ -300,6 +301,16 @@ describe('a home with a mark', () => {
     expect([markAt(), record()?.trouble]).toEqual([first, 'other']);
   });
 
+  it('stays lost after a restore, if its host joins again and has removed it', async () => {
+    loops.volumes.clear();
+    await replaceManagers(loops.store, node({ id: 'restored' }), 'all');
+    await register('restored', first, 'removed');
+    await pass(60_000);
+    expect([where(), copies()]).toEqual(['', { [home]: 'home' }]);
+    const groups = planRestore(loops.store.view, { names: [], node: '', as: '' });
+    expect(groups).toMatchObject([{ data: [{ name: 'data', from: home }] }]);
+  });
+
   describe('in a restored state', () => {
     beforeEach(async () => {
       loops.volumes.clear();
@@ -351,6 +362,31 @@ describe('a home with a mark', () => {
       await register(home, later(later(first), home), 'left');
       await register(other, later(first));
       expect([record()?.trouble, copies()[other]]).toEqual(['older', 'left']);
+    });
+
+    it('waits for a volume that was removed after the backup, until its service is removed', async () => {
+      // A real node holds the task. The harness would start it.
+      loops.behaviour = { ...loops.behaviour, startMs: 600_000 };
+      await register(home, first, 'removed');
+      await register(other);
+      await pass(60_000);
+      expect(record()).toMatchObject({ state: 'home', trouble: 'missing', mark: first });
+      const wanted = loops.tasks('db').filter(({ desiredState }) => desiredState === 'running');
+      expect(wanted).toMatchObject([{ data: [{ mark: first, accepts: 'marked' }] }]);
+      loops.behaviour = { ...loops.behaviour, startMs: 0 };
+      await loops.api.removeService({ ref: 'db' }, CONTEXT);
+      await pass(600_000);
+      await createDatabase();
+      await pass();
+      expect(markAt(where()).id).not.toBe(first.id);
+    });
+
+    it('is named by a restore of all lost data while its node lacks it, and replaced only by name', async () => {
+      const plan = (...names: string[]) => planRestore(loops.store.view, { names, node: '', as: '' });
+      expect(plan()).toEqual([]);
+      await register(home, first, 'missing');
+      expect(plan()).toMatchObject([{ obstacle: expect.stringContaining('`skein volume restore data`') }]);
+      expect(plan('data')).toMatchObject([{ nodeId: home, obstacle: '' }]);
     });
 
     it('takes the mark of data that began anew on its node', async () => {
