@@ -1,7 +1,7 @@
 // Seconds from `service create --replicas N` to N running on one node, for skein and for Debian's dockerd
 // in the same run, by the same client over each one's API; and what memory each holds. Build, then as root:
 // node dist/bench/converge.js [--replicas 3,20,100] [--rounds N] [--only skein|dockerd] [--endpoint-mode dnsrr|vip]
-//   [--beside COMMIT|SKEIND] [--format json]
+//   [--beside COMMIT|SKEIND] [--poll-ms N] [--idle-seconds N] [--format json]
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { errorMessage } from '../shared/errors.ts';
@@ -15,15 +15,11 @@ import { OTHER_BUILD, otherSkeind } from './support/other_build.ts';
 import { memoryOf, processorMs, sumMemory } from './support/processes.ts';
 
 const NETWORK = 'skein-bench';
-/** Each poll costs either daemon some milliseconds for 100 tasks; finer would measure the polling. */
-const POLL_MS = 100;
 const CONVERGE_LIMIT_MS = 180_000;
 /** The bench's services restart no task, so it need not wait after one of these. */
 const ENDED_STATES = ['complete', 'shutdown', 'failed', 'rejected'];
 /** After the last process is gone: garbage is collected, address releases are committed. */
 const SETTLE_MS = 3_000;
-/** A daemon is idle when it has been left alone for as long. */
-const IDLE_MS = 10_000;
 /** Daemons that use no more processor time than this have finished their work. */
 const QUIET = { windowMs: 2_000, processorMs: 40 } as const;
 /** Its hosts must not have the addresses of the first lab. */
@@ -55,6 +51,9 @@ interface Settings {
   readonly only: string | undefined;
   readonly endpointMode: string;
   readonly beside: string | undefined;
+  readonly pollMs: number;
+  /** A daemon is idle when it has been left alone for as long. */
+  readonly idleMs: number;
   readonly json: boolean;
 }
 
@@ -66,6 +65,9 @@ function settings(): Settings {
       only: { type: 'string' },
       'endpoint-mode': { type: 'string', default: 'dnsrr' },
       beside: { type: 'string' },
+      // Each poll costs either daemon some milliseconds for 100 tasks. For a few tasks, a shorter period is more exact.
+      'poll-ms': { type: 'string', default: '100' },
+      'idle-seconds': { type: 'string', default: '10' },
       format: { type: 'string', default: 'table' },
     },
   });
@@ -75,6 +77,8 @@ function settings(): Settings {
     only: values.only,
     endpointMode: values['endpoint-mode'],
     beside: values.beside,
+    pollMs: Number(values['poll-ms']),
+    idleMs: Number(values['idle-seconds']) * 1_000,
     json: values.format === 'json',
   };
 }
@@ -82,7 +86,8 @@ function settings(): Settings {
 /** One service from creation to N running, and to the last process gone. */
 async function converge(
   contender: Contender,
-  { where, replicas, endpointMode }: Pick<Sample, 'where' | 'replicas'> & Pick<Settings, 'endpointMode'>,
+  { where, replicas }: Pick<Sample, 'where' | 'replicas'>,
+  { endpointMode, pollMs }: Settings,
   atPeak: () => Promise<void>,
 ): Promise<Sample> {
   const { engine } = contender;
@@ -103,7 +108,7 @@ async function converge(
     Mode: { Replicated: { Replicas: replicas } },
     EndpointSpec: { Mode: endpointMode },
   });
-  await untilRunning(contender, ID, replicas);
+  await untilRunning(contender, ID, replicas, pollMs);
   const milliseconds = performance.now() - started;
   const daemonMs = (await spentMs()) - spentBefore;
   await atPeak();
@@ -115,7 +120,7 @@ async function converge(
 }
 
 /** An error names the tasks that do not run, because the bench removes the daemon's state when it ends. */
-async function untilRunning({ name, engine }: Contender, serviceId: string, replicas: number): Promise<void> {
+async function untilRunning({ name, engine }: Contender, serviceId: string, replicas: number, pollMs: number): Promise<void> {
   const allRun = async (): Promise<boolean> => {
     const states = (await engine.tasks(serviceId)).map((task) => task.Status.State);
     if (states.some((state) => ENDED_STATES.includes(state))) {
@@ -124,7 +129,7 @@ async function untilRunning({ name, engine }: Contender, serviceId: string, repl
     return states.filter((state) => state === 'running').length >= replicas;
   };
   try {
-    await until(CONVERGE_LIMIT_MS, `${replicas} replicas running`, allRun, POLL_MS);
+    await until(CONVERGE_LIMIT_MS, `${replicas} replicas running`, allRun, pollMs);
   } catch (error) {
     const tasks = await engine.tasks(serviceId);
     const others = tasks.map((task) => task.Status).filter(({ State }) => State !== 'running');
@@ -170,11 +175,12 @@ function pause(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
-async function measure(contenders: readonly Contender[], { replicas, rounds, endpointMode }: Settings) {
+async function measure(contenders: readonly Contender[], wanted: Settings) {
+  const { replicas, rounds, idleMs } = wanted;
   const samples: Sample[] = [];
   const memory = new Map<string, MemoryFigures>();
   const largest = Math.max(...replicas);
-  await pause(IDLE_MS);
+  await pause(idleMs);
   for (const contender of contenders) {
     memory.set(contender.name, await idleMemory(contender));
   }
@@ -184,7 +190,7 @@ async function measure(contenders: readonly Contender[], { replicas, rounds, end
         for (const contender of contenders) {
           const figures = memory.get(contender.name);
           const peak = where === 'overlay' && count === largest && round === 1;
-          const sample = await converge(contender, { where, replicas: count, endpointMode }, async () => {
+          const sample = await converge(contender, { where, replicas: count }, wanted, async () => {
             if (peak && figures !== undefined) {
               await peakMemory(contender, figures, count);
             }
