@@ -17,6 +17,29 @@ export function memo<Value extends object, Result>(
   };
 }
 
+/** As `memo`, for values of which very many may live. A new result replaces all others if there are `maxCount` of them. */
+export function memoOfFew<Value extends object, Result extends object>(
+  maxCount: number,
+  compute: (value: Value) => Result,
+): (value: Value) => Result {
+  let results = new WeakMap<Value, Result>();
+  let count = 0;
+  return (value) => {
+    const known = results.get(value);
+    if (known !== undefined) {
+      return known;
+    }
+    if (count >= maxCount) {
+      results = new WeakMap();
+      count = 0;
+    }
+    const result = compute(value);
+    results.set(value, result);
+    count += 1;
+    return result;
+  };
+}
+
 /**
  * As `memo`, for texts. A new result replaces all others if their texts together are longer than `maxLength`.
  * The result `undefined` is not remembered, so it takes no room.

@@ -1,6 +1,6 @@
 // A codec for each message of the .proto files, typed by the generated declarations. The other files here translate
 // messages to the model.
-import { fromJSON, type MessageTypeDefinition } from '@grpc/proto-loader';
+import type { MessageTypeDefinition } from '@grpc/proto-loader';
 import protobuf from 'protobufjs';
 import { errorMessage } from '../errors.ts';
 import { once } from '../once.ts';
@@ -10,7 +10,8 @@ import { ENUMS, MESSAGES } from './generated/descriptor.ts';
 /** These must agree with the options in proto/generate.sh. */
 export const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: true };
 
-const definitions = once(() => fromJSON({ nested: { ...MESSAGES, ...ENUMS } }, LOADER_OPTIONS));
+/** Not by proto-loader, which also builds and keeps a descriptor of every message for gRPC's reflection. */
+const root = once(() => protobuf.Root.fromJSON({ nested: { ...MESSAGES, ...ENUMS } }));
 
 /**
  * What an encoder must return for a message: every field by name, with `undefined` for missing ones. So a new field
@@ -81,16 +82,19 @@ export function openSchema<Types extends GrpcType>(): Schema<Types['skein']['v1'
 }
 
 function messageCodec<Output>(name: string): MessageCodec<Output> {
-  const definition = once(() => definitions()[name] as MessageTypeDefinition<unknown, Output>);
-  const encode = (message: unknown) => definition().serialize(message);
+  const type = once(() => root().lookupType(name));
+  const encode = (message: unknown) => {
+    const checked = type().fromObject(message as object);
+    return asBuffer(type().encode(checked).finish());
+  };
+  const decode = (bytes: Uint8Array) => {
+    const message = type().decode(new StrictReader(asBuffer(bytes)));
+    return type().toObject(message, LOADER_OPTIONS) as Output;
+  };
   return {
     encode,
     encodeSome: encode,
-    decode(bytes) {
-      const { deserialize } = definition();
-      // proto-loader passes its argument to protobufjs's `decode`, which takes a reader as well as a buffer.
-      return refusingDamage(name, () => deserialize(new StrictReader(asBuffer(bytes)) as unknown as Buffer));
-    },
+    decode: (bytes) => refusingDamage(name, () => decode(bytes)),
   };
 }
 

@@ -1,6 +1,6 @@
 // The bytes of the message `Task`. A task's own fields come first. The shared part follows, and is encoded and decoded once
 // for all siblings, which then share one spec in memory. Every release reads this order of fields.
-import { memoOfText } from '../../memo.ts';
+import { memoOfFew, memoOfText } from '../../memo.ts';
 import type { Task } from '../../model/task.ts';
 import { isPlain, joinParts, type OwnPart, oncePerSiblings } from '../../model/task_parts.ts';
 import { framed, partitioned, unframed } from '../framing.ts';
@@ -34,6 +34,8 @@ const LIST = MESSAGES.ListTasksResponse.fields;
 
 /** Bytes of the decoded shared parts that are remembered: some thousand services. */
 const MAX_REMEMBERED_BYTES = 4 * 1024 * 1024;
+/** Clients that follow a service ask for the same tasks many times a second. These limits fit some hundred tasks. */
+const LISTED = { tasks: 2_000, bytes: 512 * 1024 } as const;
 
 const taskMessage = messages.message('Task');
 
@@ -47,11 +49,17 @@ const sharedPart = memoOfText(MAX_REMEMBERED_BYTES, (bytes) => {
   return isPlainOnWire(wire) ? decodeSharedPart(wire) : undefined;
 });
 
+function ownBytes(task: Task): Buffer {
+  return taskMessage.encodeSome(encodeOwnPart(task));
+}
+
+function encoder(own: (task: Task) => Uint8Array): (task: Task) => Buffer {
+  return (task) =>
+    isPlain(task) ? Buffer.concat([own(task), sharedBytes(task)]) : taskMessage.encode(encodeTask(task));
+}
+
 export const taskBytes: BytesCodec<Task> = {
-  encode: (task) =>
-    isPlain(task)
-      ? Buffer.concat([taskMessage.encodeSome(encodeOwnPart(task)), sharedBytes(task)])
-      : taskMessage.encode(encodeTask(task)),
+  encode: encoder(ownBytes),
   decode(bytes) {
     const { chosen, rest } = partitioned('Task', bytes, (id) => OWN_FIELDS.has(id));
     const own = decodeOwnPart(taskMessage.decode(chosen));
@@ -60,8 +68,11 @@ export const taskBytes: BytesCodec<Task> = {
   },
 };
 
+const encodeListed = encoder(memoOfFew(LISTED.tasks, (task: Task) => keptBytes(ownBytes(task))));
+const decodeListed = memoOfText(LISTED.bytes, (bytes) => taskBytes.decode(Buffer.from(bytes, 'latin1')));
+
 /** The message `ListTasksResponse`. */
 export const taskList: BytesCodec<readonly Task[]> = {
-  encode: (tasks) => framed(LIST.tasks, tasks.map(taskBytes.encode)),
-  decode: (bytes) => unframed('ListTasksResponse', LIST.tasks, bytes).messages.map(taskBytes.decode),
+  encode: (tasks) => framed(LIST.tasks, tasks.map(encodeListed)),
+  decode: (bytes) => unframed('ListTasksResponse', LIST.tasks, bytes).messages.map((task) => decodeListed(task.toString('latin1'))),
 };
