@@ -1,5 +1,6 @@
 // Creates and removes the files, mounts and processes of a container on this host. Keeps no state: `ContainerRuntime` knows
 // which containers there are.
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { access, mkdir, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
@@ -121,8 +122,8 @@ export class ContainerBundles {
    */
   async layOut(desired: DesiredContainer, state: ContainerState): Promise<string> {
     const bundle = this.bundle(desired.id);
+    mkdirSync(join(this.run(desired.id), 'persist'), { recursive: true, mode: 0o700 });
     await Promise.all([
-      mkdir(join(this.run(desired.id), 'persist'), { recursive: true, mode: 0o700 }),
       mkdir(bundle, { recursive: true, mode: 0o700 }),
       requireSources(desired),
     ]);
@@ -179,15 +180,13 @@ export class ContainerBundles {
       appArmorProfile: await this.appArmor.profileFor(desired),
       devices: await findDevices(desired.host ?? {}, desired.limits, this.host.cdiFolders),
     });
-    const written = writeContainerFiles(desired, files);
+    await writeContainerFiles(desired, files);
     let config = spec;
     if (this.remap?.appliesTo(desired) === true) {
-      await written;
       config = await this.remap.apply(desired, spec, join(this.paths.stages, desired.id));
     }
     const processes = await this.oci.create(desired.id, config, async (final) => {
       await Promise.all([
-        written,
         // Starts that follow each other share the wait anyway.
         this.oci.isBusy ? undefined : beginCgroupWait(this.host),
         writeSmallFile(`${bundle}/config.json`, writeLongJson(final), { mode: 0o600 }),
@@ -260,10 +259,14 @@ export class ContainerBundles {
         Promise.reject(startError(error, commandOf(desired)[0] ?? '')),
       ),
       identifyProcess(child.pid),
-      // For the holder of the API's socket.
-      writeSmallFile(`${this.run(id)}/conmon.pid`, `${child.pid}\n`),
+      this.noteMonitor(id, child.pid),
     ]);
     return { init, monitor, kept: request.keep.length };
+  }
+
+  /** For the holder of the API's socket. A failure rejects, so that the caller still waits for conmon's answer. */
+  private async noteMonitor(id: string, pid: number): Promise<void> {
+    writeFileSync(`${this.run(id)}/conmon.pid`, `${pid}\n`);
   }
 
   private monitorRequest(desired: DesiredContainer, state: ContainerState, keep: readonly number[]) {

@@ -1,5 +1,6 @@
 // Writes the files that this host makes for a container: resolv.conf, hosts, hostname, and its secrets and configs, which
 // are on a tmpfs only.
+import { writeFileSync } from 'node:fs';
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { MS, mount } from '../../kernel/mounts/mount.ts';
 import { pageBytes } from '../../kernel/page_size.ts';
@@ -31,11 +32,10 @@ export function containerFiles(runDirectory: string): ContainerFiles {
 
 export async function writeContainerFiles(desired: DesiredContainer, files: ContainerFiles): Promise<void> {
   if (desired.joined?.networkOf === undefined) {
-    await Promise.all([
-      writeSmallFile(files.resolvConf, desired.resolvConf, { mode: 0o644 }),
-      writeSmallFile(files.hostname, `${desired.hostname}\n`, { mode: 0o644 }),
-      writeSmallFile(files.hosts, hostsFile(desired.hostsLines, desired.spec.hosts), { mode: 0o644 }),
-    ]);
+    // A tmpfs waits for no disk, so a way to another thread and back would cost more than the call.
+    writeFileSync(files.resolvConf, desired.resolvConf, { mode: 0o644 });
+    writeFileSync(files.hostname, `${desired.hostname}\n`, { mode: 0o644 });
+    writeFileSync(files.hosts, hostsFile(desired.hostsLines, desired.spec.hosts), { mode: 0o644 });
   }
   if (desired.host?.ipcMode === 'shareable') {
     await mkdir(files.shm, { recursive: true });
