@@ -21,7 +21,7 @@ const ALONE = [
   'cli/contexts/reach.test.ts',
   'daemon/api/containers/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
-  'manager/free_memory.test.ts',
+  'shared/free_memory.test.ts',
   'manager/certificates/acme/{client,pebble}.test.ts',
   'manager/store/tables/freeze.test.ts',
   'shared/identity/unwatched.test.ts',

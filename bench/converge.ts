@@ -120,7 +120,12 @@ async function converge(
 }
 
 /** An error names the tasks that do not run, because the bench removes the daemon's state when it ends. */
-async function untilRunning({ name, engine }: Contender, serviceId: string, replicas: number, pollMs: number): Promise<void> {
+async function untilRunning(
+  { name, engine }: Contender,
+  serviceId: string,
+  replicas: number,
+  pollMs: number,
+): Promise<void> {
   const allRun = async (): Promise<boolean> => {
     const states = (await engine.tasks(serviceId)).map((task) => task.Status.State);
     if (states.some((state) => ENDED_STATES.includes(state))) {

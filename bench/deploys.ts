@@ -56,7 +56,9 @@ function serviceSpec({ name, replicas }: Stack, release: number) {
 /** Submits a rollout as `skein stack deploy` does, and waits for its end. */
 async function deploy(engine: Engine, stack: Stack, release: number): Promise<void> {
   const Spec = serviceSpec(stack, release);
-  const networks = [{ Name: `${stack.name}_default`, Driver: 'overlay', Labels: { [STACK_LABEL]: stack.name } }];
+  const networks = [
+    { Name: `${stack.name}_default`, Driver: 'overlay', Labels: { [STACK_LABEL]: stack.name } },
+  ];
   const stored: ServiceJson | undefined = release === 1 ? undefined : await engine.service(Spec.Name);
   const specs = gzipSync(JSON.stringify({ services: [Spec], networks }));
   const { OperationID } = await engine.call<SubmittedJson>('POST', `/skein/stacks/${stack.name}/rollouts`, {
@@ -103,7 +105,10 @@ async function memoryOfDaemons(host: SkeinHost, heaps: string): Promise<Point['d
 }
 
 function rowOf({ deploys, daemons }: Point): string[] {
-  const figures = ['manager', 'skeind'].flatMap((name) => [daemons[name]?.residentKib, daemons[name]?.heapKib]);
+  const figures = ['manager', 'skeind'].flatMap((name) => [
+    daemons[name]?.residentKib,
+    daemons[name]?.heapKib,
+  ]);
   return [String(deploys), ...figures.map((kib) => (kib === undefined ? '-' : mebibytes(kib)))];
 }
 

@@ -1,7 +1,9 @@
 // Entry point of skeind: flags in, a daemon until a signal, exit code 1 with one clear line when it cannot start.
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
+import { systemClock } from '../shared/clock.ts';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage } from '../shared/errors.ts';
+import { returnFreeMemory } from '../shared/free_memory.ts';
 import { createLogger } from '../shared/log.ts';
 import { addAccount } from './access/account.ts';
 import { SKEIN_VERSION } from './api/version.ts';
@@ -22,6 +24,7 @@ async function run(options: DaemonOptions): Promise<void> {
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   Object.assign(process.env, options.proxyVariables);
   const log = createLogger(options.logLevel, { process: 'skeind' });
+  returnFreeMemory(systemClock, log);
   const daemon = new Daemon({ log }, options);
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     if ((await isMachineStopping()) || (await takeEndMark(options.execRoot))) {

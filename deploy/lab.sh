@@ -150,6 +150,8 @@ start_daemon() {
     [ -e "$root/cgroup.procs" ] && break
   done
   mkdir -p "$root/$CGROUP/$host/daemon"
+  local program=${SKEIN_LAB_PROGRAM:-$here/bin/skeind} node_flags
+  node_flags=$(sed -n '1s/^#!.*node //p' "$program")
   # shellcheck disable=SC2086
   (
     echo "$BASHPID" >"$root/$CGROUP/$host/daemon/cgroup.procs"
@@ -157,7 +159,7 @@ start_daemon() {
     export SKEIN_ETC="${SKEIN_ETC:-$STATE/$host/etc}"
     PATH=$STATE/$host/firewall/bin:$PATH
     exec setsid sh -c "$FIRST" sh nsenter --net="/run/netns/$NAME-$host" --uts="$RUN/uts/$host" \
-      "$node_bin" "${SKEIN_LAB_PROGRAM:-$here/bin/skeind}" --root "$STATE/$host" --exec-root "$RUN/$host" \
+      "$node_bin" $node_flags "$program" --root "$STATE/$host" --exec-root "$RUN/$host" \
       -H "unix://$RUN/$host/skein.sock" --cgroup-parent "$CGROUP/$host" --pidfile "$RUN/$host/skeind.pid" \
       ${SKEIN_LAB_FLAGS:-} >>"$STATE/$host/skeind.log" 2>&1 </dev/null
   ) &

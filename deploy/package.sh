@@ -34,7 +34,7 @@ tar -xzf "$work/$archive" --strip-components=1 -C "$home"
 find "$home/node_modules" -type f \( -name '*.map' -o -name '*.ts' -o -name '*.md' -o -name '*.markdown' \) ! -name 'LICENSE*' -delete
 
 sed -i '1s|.*|#!/usr/lib/skein/node --|' "$home/bin/skein"
-sed -i '1s|.*|#!/usr/lib/skein/node|' "$home/bin/skeind"
+sed -i '1s|^#!/usr/bin/env -S node|#!/usr/lib/skein/node|' "$home/bin/skeind"
 chmod 755 "$home/bin/skein" "$home/bin/skeind"
 "$home/node" dist/deploy/build/warm_programs.js "$home"
 version=$("$home/node" -p 'require(process.argv[1]).version' "$home/package.json")

@@ -6,13 +6,13 @@ import { createInterface } from 'node:readline';
 import { systemClock } from '../shared/clock.ts';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage, SkeinError } from '../shared/errors.ts';
+import { returnFreeMemory } from '../shared/free_memory.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { Id } from '../shared/model/meta.ts';
 import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
 import { emptyCoreDumps } from './core_dump.ts';
-import { returnFreeMemory } from './free_memory.ts';
 import { Manager } from './manager.ts';
 
 /** A longer stop is cut short. That is safe because the log on disk is complete at any moment. */
@@ -21,6 +21,8 @@ const STOP_TIMEOUT_MS = 8_000;
 const FAILED_STOP_TIMEOUT_MS = 2_000;
 /** Connections that wait for the daemon. Strangers can make them too. A refused copy takes an ordinary channel. */
 const HANDOVERS_MAX = 64;
+/** A manager with less outside V8's heap has little to give back, and need not load koffi. */
+const LARGE_BYTES = 192 * 1024 * 1024;
 
 /** Gives the connection of a direct channel to the daemon. */
 function handingOver(): (ticket: Id, socket: Socket) => void {
@@ -66,7 +68,7 @@ function codeOf(error: unknown): string {
 
 async function run(config: ManagerConfig, input: ReturnType<typeof createInterface>): Promise<void> {
   const log = createLogger(config.logLevel, { process: 'manager' });
-  returnFreeMemory(systemClock, log);
+  returnFreeMemory(systemClock, log, LARGE_BYTES);
   const manager = new Manager(
     {
       clock: systemClock,

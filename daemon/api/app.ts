@@ -58,6 +58,8 @@ export async function buildApi(
     rewriteUrl: (request: { url?: string | undefined }) => rewrite(request.url ?? '/'),
     forceCloseConnections: true,
     exposeHeadRoutes: false,
+    // Otherwise fastify loads ajv and a second compiler of schemas.
+    schemaController: { compilersFactory: { buildValidator: refuseSchemas, buildSerializer: refuseSchemas } },
     // A URL that cannot be decoded never reaches a route or a hook.
     frameworkErrors: (error: FastifyError, _request: FastifyRequest, reply: FastifyReply) => {
       reply
@@ -117,6 +119,10 @@ export async function buildApi(
   }
   await app.ready();
   return app;
+}
+
+function refuseSchemas(): never {
+  throw new Error('routes have no schemas: they read their requests by `Fields` and `Query`');
 }
 
 function onlyContainers(): SkeinError {

@@ -7,6 +7,9 @@ export const DIST = join(import.meta.dirname, '..', '..');
 /** koffi finds its binary beside itself. Few nodes ever load yaml, acme-client or nodemailer. jsonc-parser's modules cannot be bundled. */
 export const UNBUNDLED = ['koffi', 'yaml', 'acme-client', 'nodemailer', 'jsonc-parser'];
 
+/** Names stay, so that stack traces can be read. */
+export const COMPACT = { minifyWhitespace: true, lineLimit: 200 };
+
 /** Each of skein's modules still finds files from its own folder. */
 export function ownFolders(entry: string): Plugin {
   return {

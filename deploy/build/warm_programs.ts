@@ -4,7 +4,7 @@
 //   node warm_programs.js FOLDER     FOLDER has skein's bin and dist
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MANAGER_NODE_ARGUMENTS } from '../../shared/protocol/manager_process.ts';
 import { loadAnew } from './uncached_script.ts';
@@ -37,15 +37,23 @@ async function warm(folder: string, runs: readonly (readonly string[])[], expect
   writeFileSync(compiledFile, script.createCachedData());
 }
 
+/** Those in the first line of bin/skeind. */
+function daemonNodeArguments(): readonly string[] {
+  const [first = ''] = readFileSync(join(home, 'bin/skeind'), 'utf8').split('\n');
+  return first.split(' ').filter((word) => word.startsWith('--'));
+}
+
 if (process.argv[3] === 'manager') {
   // The manager ends, because its input is empty.
   await warm('manager', [[]], '');
+} else if (process.argv[3] === 'daemon') {
+  await warm('daemon', [['--version']], 'skeind version');
 } else {
   const socket = join(home, 'absent.sock');
   const commands = COMMANDS.map((command) => [`--host=unix://${socket}`, ...command.split(' ')]);
   await warm('cli', commands, socket);
-  await warm('daemon', [['--version']], 'skeind version');
   // V8 refuses code that was stored under other flags.
+  execFileSync(process.execPath, [...daemonNodeArguments(), import.meta.filename, home, 'daemon']);
   execFileSync(process.execPath, [...MANAGER_NODE_ARGUMENTS, import.meta.filename, home, 'manager']);
 }
 process.exitCode = 0;

@@ -6,6 +6,7 @@ import type { FastifyInstance } from 'fastify';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { once } from '../../../shared/once.ts';
 import { clientName } from '../client_name.ts';
 import { type ContainerSource, findContainer } from './find_container.ts';
 import { isRestarting, pausedBefore } from '../../../worker/plain_container/errors.ts';
@@ -28,11 +29,9 @@ export function attachRoutes(
   backend: ContainerSource,
   { log, upgrades }: RouteTools,
 ): void {
-  const websockets = new WebSocketServer({
-    noServer: true,
-    clientTracking: false,
-    maxPayload: MESSAGE_MAX_BYTES,
-  });
+  const websockets = once(
+    () => new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: MESSAGE_MAX_BYTES }),
+  );
   upgrades.add('POST', '/containers/:id/attach', (upgrade) => {
     const container = findContainer(backend, upgrade.id);
     const wants = wishes(container, upgrade.query, false);
@@ -41,7 +40,7 @@ export function attachRoutes(
   upgrades.add('GET', '/containers/:id/attach/ws', (upgrade) => {
     const container = findContainer(backend, upgrade.id);
     const wants = wishes(container, upgrade.query, true);
-    attach({ ...upgrade, container, wants, answer: answerWebsocket(websockets, upgrade) }, log);
+    attach({ ...upgrade, container, wants, answer: answerWebsocket(websockets(), upgrade) }, log);
   });
   app.get('/containers/:id/attach/ws', async () => {
     throw badHandshake();

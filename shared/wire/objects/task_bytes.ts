@@ -74,5 +74,8 @@ const decodeListed = memoOfText(LISTED.bytes, (bytes) => taskBytes.decode(Buffer
 /** The message `ListTasksResponse`. */
 export const taskList: BytesCodec<readonly Task[]> = {
   encode: (tasks) => framed(LIST.tasks, tasks.map(encodeListed)),
-  decode: (bytes) => unframed('ListTasksResponse', LIST.tasks, bytes).messages.map((task) => decodeListed(task.toString('latin1'))),
+  decode: (bytes) =>
+    unframed('ListTasksResponse', LIST.tasks, bytes).messages.map((task) =>
+      decodeListed(task.toString('latin1')),
+    ),
 };

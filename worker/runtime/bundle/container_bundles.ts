@@ -123,10 +123,7 @@ export class ContainerBundles {
   async layOut(desired: DesiredContainer, state: ContainerState): Promise<string> {
     const bundle = this.bundle(desired.id);
     mkdirSync(join(this.run(desired.id), 'persist'), { recursive: true, mode: 0o700 });
-    await Promise.all([
-      mkdir(bundle, { recursive: true, mode: 0o700 }),
-      requireSources(desired),
-    ]);
+    await Promise.all([mkdir(bundle, { recursive: true, mode: 0o700 }), requireSources(desired)]);
     // A bundle without a state counts as half created. The next skeind needs the state only where its defaults are wrong.
     if (
       state.renewed === true ||

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { systemClock } from '../shared/clock.ts';
-import { silentLogger } from '../shared/log.ts';
+import { systemClock } from './clock.ts';
+import { silentLogger } from './log.ts';
 import { returnFreeMemory } from './free_memory.ts';
 
 const MIB = 1024 * 1024;

@@ -7,24 +7,25 @@ import {
   PerformanceObserver,
 } from 'node:perf_hooks';
 import { promisify } from 'node:util';
-import { PassLoop } from '../shared/async/pass_loop.ts';
-import type { Clock } from '../shared/clock.ts';
-import type { Logger } from '../shared/log.ts';
+import { PassLoop } from './async/pass_loop.ts';
+import type { Clock } from './clock.ts';
+import type { Logger } from './log.ts';
 
-/** A process with less outside V8's heap has little to give back, and need not load koffi. */
-const LARGE_BYTES = 192 * 1024 * 1024;
 /** V8 frees dead buffers on another thread, shortly after a full collection. */
 const SWEEP_MS = 200;
 /** A call takes about 10 ms. Meanwhile the other threads cannot allocate. */
 const GAP_MS = 2_000;
 
-/** For the entry file of a process. */
-export function returnFreeMemory(clock: Clock, log: Logger): void {
+/**
+ * For the entry file of a process.
+ * @param fromBytes nothing is returned until the process holds this much outside V8's heap
+ */
+export function returnFreeMemory(clock: Clock, log: Logger, fromBytes = 0): void {
   let trim: ((padBytes: number) => Promise<unknown>) | undefined;
   const pass = async (): Promise<void> => {
     await clock.sleep(SWEEP_MS);
     const { rss, heapTotal } = process.memoryUsage();
-    if (trim !== undefined || rss - heapTotal > LARGE_BYTES) {
+    if (trim !== undefined || rss - heapTotal >= fromBytes) {
       trim ??= await loadTrim();
       await trim(0);
     }
