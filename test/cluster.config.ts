@@ -69,6 +69,7 @@ const PAIRED = files([
   'images',
   'ipv6_only',
   'laptop',
+  'leaderless',
   'local_services',
   'main_job',
   'network_features',

@@ -108,6 +108,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       dialer: connections,
       tasks,
       network,
+      absence: network.absence,
       entry,
       claims: parts.claims,
       volumes: new NodeData({ clock, volumes: parts.volumes, tasks }),

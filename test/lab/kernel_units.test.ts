@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lab } from '../cluster/support/lab.ts';
 
 /** Each takes a minute and more on an emulated processor. */
-const MORE = ['same_port', 'near_callers', 'shut', 'stale_flows', 'encryption'];
+const MORE = ['same_port', 'near_callers', 'shut', 'stale_flows', 'encryption', 'leaderless'];
 /** The usual run has this test only with nftables. */
 const LONG = process.env['SKEIN_LONG_TESTS'] === '1' ? ['drift'] : [];
 const FILES = [

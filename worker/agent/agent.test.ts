@@ -40,6 +40,7 @@ class Scene {
   readonly clock = new VirtualClock();
   readonly managers = new FakeManagers();
   readonly applied: string[] = [];
+  isLeaderless = false;
   private readonly listeners = new Set<(update: StatusUpdate) => void>();
   viewApplied: (networkId: string, version: number) => void = () => undefined;
   readonly agent: Agent;
@@ -62,6 +63,14 @@ class Scene {
         channels: { join: () => undefined, stop: () => undefined },
         volumes,
         claims,
+        absence: {
+          begin: () => {
+            this.isLeaderless = true;
+          },
+          end: () => {
+            this.isLeaderless = false;
+          },
+        },
         tasks: {
           apply: (delta, full) => this.applied.push(`${full ? 'full' : 'more'} ${describeDelta(delta)}`),
           drained: (ids) => this.applied.push(`drained ${ids.join(' ')}`),
@@ -122,6 +131,28 @@ describe('the agent', () => {
     expect(scene.managers.transcript).toEqual(['a:2377 refuses', 'b:2377 accepts', 'register']);
     expect(scene.agent.connection()).toMatchObject({ state: 'connected', managerAddress: 'b:2377' });
     await scene.agent.stop();
+  });
+
+  it('counts as without a leader from its start or the end of a session until assignments come', async () => {
+    scene.managers.leader = 'a:2377';
+    await scene.agent.start();
+    await scene.clock.advance(10);
+    expect(scene.isLeaderless).toBe(true);
+    scene.managers.tell({
+      kind: 'assignments',
+      mode: 'full',
+      base: 0,
+      sequence: 1,
+      changes: [],
+      more: false,
+    });
+    await scene.clock.advance(10_000);
+    expect(scene.isLeaderless).toBe(false);
+    scene.managers.fail();
+    await scene.clock.advance(10);
+    expect(scene.isLeaderless).toBe(true);
+    await scene.agent.stop();
+    expect(scene.isLeaderless).toBe(false);
   });
 
   it('tells a description that changes while its registration is on the way', async () => {

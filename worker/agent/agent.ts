@@ -1,5 +1,5 @@
 // The node's side of the cluster: finds the leader, keeps a session with it, and passes assignments to the
-// task manager and views to the network plane. Without a leader nothing on the node changes.
+// task manager and views to the network plane. Without a leader it starts and stops no task.
 import { ChildAbort } from '../../shared/async/child_abort.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -16,6 +16,7 @@ import type { Random } from '../../shared/random.ts';
 import type { AddressClaims } from '../address_claim/api.ts';
 import type { EntryNode } from '../entry/entry_node.ts';
 import type { NetworkPlane } from '../network/api.ts';
+import type { LeaderAbsence } from '../network/leaderless/leader_absence.ts';
 import {
   type AssignmentDelta,
   type AssignmentSet,
@@ -69,6 +70,8 @@ export interface AgentDependencies {
     NetworkPlane,
     'setView' | 'removeView' | 'retainViews' | 'onApplied' | 'onEncryption' | 'setIdentity'
   >;
+  /** Absent: networks stay as they are while nobody leads. */
+  readonly absence?: Pick<LeaderAbsence, 'begin' | 'end'>;
   readonly logs: LogSource;
   /** Absent: this node serves no domains. */
   readonly entry?: Pick<EntryNode, 'assign'>;
@@ -169,6 +172,7 @@ export class Agent implements Startable {
       stop();
     }
     await this.done;
+    this.dependencies.absence?.end();
     this.pace.stop();
     this.dependencies.channels.stop();
     this.volumes.stop();
@@ -240,6 +244,7 @@ export class Agent implements Startable {
 
   private async run(signal: AbortSignal): Promise<void> {
     const pause = new RetryPause(this.dependencies);
+    this.dependencies.absence?.begin();
     while (!signal.aborted && !this.leaving) {
       const address = this.book.next(this.dependencies.clock.monotonic());
       try {
@@ -253,6 +258,7 @@ export class Agent implements Startable {
         }
         if (this.state.state === 'connected') {
           pause.reset();
+          this.dependencies.absence?.begin();
         }
         const pauseMs = pause.next();
         const { failures } = pause;
@@ -367,6 +373,7 @@ export class Agent implements Startable {
       return false;
     }
     this.assignments = delta.set;
+    this.dependencies.absence?.end();
     // Views go first, because a task's network attachment waits for them.
     for (const view of delta.updatedViews) {
       this.dependencies.network.setView(view);

@@ -13,6 +13,11 @@ export function viewMissing(networkId: string, waitedMs: number): SkeinError {
   );
 }
 
+/** `view-file-unreadable`: a file with the last view of a network is damaged, or of another release. It is ignored. */
+export function viewFileUnreadable(reason: string): SkeinError {
+  return new SkeinError('invalid', 'view-file-unreadable', reason);
+}
+
 /** `address-missing`: the attachment came without an IPv4 address. */
 export function addressMissing(taskId: string, networkId: string): SkeinError {
   return new SkeinError(

@@ -59,6 +59,11 @@ export class NodeNetworks {
     return this.networks.get(networkId);
   }
 
+  /** Where the network's namespace is pinned, if it has one. */
+  pathOf(networkId: Id): string {
+    return join(this.directory, namespaceName(networkId));
+  }
+
   /** Makes the network if this node does not have it yet. */
   use(networkId: Id): NetworkNamespace {
     const network = this.networks.get(networkId) ?? this.make(networkId);
@@ -200,7 +205,7 @@ export class NodeNetworks {
       },
       {
         networkId,
-        path: join(this.directory, name),
+        path: this.pathOf(networkId),
         recordPath: join(this.options.execRoot, 'network', `${name}.table`),
         previous: this.ending.get(networkId) ?? Promise.resolve(),
       },

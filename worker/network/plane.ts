@@ -34,6 +34,8 @@ import { openXfrm } from './encryption/xfrm_kernel.ts';
 import { FirewallWatch } from './firewall/firewall_watch.ts';
 import { HostResolvConf } from './host/host_resolv_conf.ts';
 import { HostSide } from './host/host_side.ts';
+import { KeptViews } from './leaderless/kept_views.ts';
+import { LeaderAbsence } from './leaderless/leader_absence.ts';
 import { emitMembership } from './network_events.ts';
 import { DirectNetwork } from './namespace/direct_network.ts';
 import type { NetworkNamespace } from './namespace/network_namespace.ts';
@@ -91,6 +93,8 @@ export class LinuxNetworkPlane implements NetworkPlane {
   readonly entry: EntrySandbox;
   readonly drift: DriftWatch;
   readonly tunnels: Tunnels;
+  readonly absence: LeaderAbsence;
+  private readonly kept: KeptViews;
   private identity: OverlayIdentity | undefined;
   private stopped = false;
   private isRecovered = false;
@@ -159,6 +163,16 @@ export class LinuxNetworkPlane implements NetworkPlane {
     );
     const { sandboxes, networks, encryption } = this;
     this.entry = new EntrySandbox({ sandboxes, networks, encryption, host });
+    this.kept = new KeptViews({ clock, log }, { directory: join(recordDirectory, 'views') });
+    this.absence = new LeaderAbsence({
+      clock,
+      log,
+      networks,
+      kept: this.kept,
+      identity: () => this.identity,
+      setIdentity: (identity) => this.setIdentity(identity),
+      onRecalled: () => sandboxes.viewsChanged(),
+    });
   }
 
   /** Why networks do not work on this node; empty if they do. */
@@ -184,8 +198,9 @@ export class LinuxNetworkPlane implements NetworkPlane {
   /** Leaves namespaces, links and tables as they are, because containers outlive the daemon. */
   async stop(): Promise<void> {
     this.halt();
+    this.kept.stop();
     this.sandboxes.close();
-    await Promise.all([this.firewall.stop(), this.networks.close()]);
+    await Promise.all([this.firewall.stop(), this.absence.stop(), this.networks.close()]);
     this.encryption.close();
     await this.host.close();
   }
@@ -216,7 +231,8 @@ export class LinuxNetworkPlane implements NetworkPlane {
 
   private async destroyNetworks(kept: ReadonlySet<Id>): Promise<void> {
     this.halt();
-    await Promise.all([this.firewall.stop(), this.networks.destroy(kept)]);
+    this.kept.destroy();
+    await Promise.all([this.firewall.stop(), this.absence.stop(), this.networks.destroy(kept)]);
     this.encryption.destroy();
     this.encryption.close();
   }
@@ -230,6 +246,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
 
   setIdentity(identity: OverlayIdentity): void {
     this.identity = identity;
+    this.kept.setIdentity(identity);
     this.host.setIdentity(identity);
     this.encryption.setIdentity(identity);
     this.networks.setIdentity(identity);
@@ -239,6 +256,9 @@ export class LinuxNetworkPlane implements NetworkPlane {
   setView(view: HostNetworkView): void {
     this.recover();
     if (view.direct === undefined) {
+      if (view.vni !== 0) {
+        this.kept.setView(view);
+      }
       this.encryption.setView(view);
       this.networks.setView(view);
     } else {
@@ -249,6 +269,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
   }
 
   removeView(networkId: Id): void {
+    this.kept.removeView(networkId);
     this.networks.removeView(networkId);
   }
 
@@ -402,6 +423,7 @@ export class LinuxNetworkPlane implements NetworkPlane {
 
   async retainViews(networkIds: ReadonlySet<Id>): Promise<void> {
     this.recover();
+    this.kept.retain(networkIds);
     const kept = this.networks.retain(networkIds);
     this.encryption.complete();
     await this.host.retain(kept);

@@ -30,6 +30,8 @@ import {
   parseQuery,
   udpResponse,
 } from '../../../worker/network/dns/answer.ts';
+import { decodeFile, encodeView } from '../../../worker/network/leaderless/view_files.ts';
+import { viewOf } from '../../../worker/network/test/views.ts';
 import { parseAnswer } from '../../../worker/runtime/conmon/conmon.ts';
 import { parseState } from '../../../worker/runtime/state/state_file.ts';
 import { LogParser } from '../../../worker/runtime/logs/cri_log.ts';
@@ -268,6 +270,12 @@ function runtime(): readonly FuzzTarget[] {
         ),
       ],
       run: (input) => readState(input.toString(), 'node.json'),
+    },
+    {
+      name: 'kept view',
+      form: 'text',
+      seeds: () => [Buffer.from(encodeView(viewOf([], 'net', '10.5.0.0/24', [])))],
+      run: (input) => decodeFile(input.toString()),
     },
     {
       name: 'metrics of a service',

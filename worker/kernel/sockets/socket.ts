@@ -92,10 +92,16 @@ export function connectSocket(namespace: NamespaceRef, address: string, port: nu
 const TAKE_NOTHING = Uint8Array.of(6, 0, 0, 0, 0, 0, 0, 0);
 const SO_ATTACH_FILTER = 26;
 const SO_DETACH_FILTER = 27;
+const INSTRUCTION_BYTES = 8;
 
 /** Makes the kernel drop all packets for the socket, without waking this process. */
 export function muteSocket(fd: number): void {
-  const program = { len: 1, filter: TAKE_NOTHING };
+  filterSocket(fd, TAKE_NOTHING);
+}
+
+/** @param filter a program in classic BPF (linux/filter.h) */
+export function filterSocket(fd: number, filter: Uint8Array): void {
+  const program = { len: filter.length / INSTRUCTION_BYTES, filter };
   const result = rawSetFilter(fd, SOL_SOCKET, SO_ATTACH_FILTER, program, FILTER_PROGRAM_BYTES);
   check(result, 'setsockopt', 'SO_ATTACH_FILTER');
 }

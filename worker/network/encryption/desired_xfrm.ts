@@ -97,7 +97,7 @@ export class XfrmPlanner {
       }
     }
     const parts = [...this.parts.values()];
-    const policies = [...parts.map(({ policy }) => policy), ...guardPolicies(frame)];
+    const policies = [...parts.map(({ policy }) => policy), ...guardPolicies(self.address, frame.port)];
     return {
       states: new Map(parts.flatMap(({ states }) => states)),
       policies: new Map(policies.map((policy) => [policyKey(policy), policy])),
@@ -152,13 +152,13 @@ function peerPolicy({ self, sending, port }: Frame, peer: Node): XfrmPolicy {
 }
 
 /** Blocks clear text on the port. Nothing leaves without a peer's policy, and nothing unencrypted is accepted. */
-function guardPolicies({ self, port }: Frame): XfrmPolicy[] {
-  const any = ANY[self.address.includes(':') ? 6 : 4];
+function guardPolicies(address: string, port: number): XfrmPolicy[] {
+  const any = ANY[address.includes(':') ? 6 : 4];
   const anywhere = `${any}/0`;
   return [
     {
       dir: 'out',
-      selector: { src: hostCidr(self.address), dst: anywhere, port },
+      selector: { src: hostCidr(address), dst: anywhere, port },
       priority: BLOCK_PRIORITY,
     },
     {
@@ -168,6 +168,12 @@ function guardPolicies({ self, port }: Frame): XfrmPolicy[] {
       template: { src: any, dst: any, spi: 0, reqid: REQID },
     },
   ];
+}
+
+/** Whether these policies block clear text between this address and the port. */
+export function isGuarded(policies: readonly XfrmPolicy[], address: string, port: number): boolean {
+  const present = new Map(policies.filter(isOurPolicy).map((policy) => [policyKey(policy), policy]));
+  return guardPolicies(address, port).every((guard) => samePolicy(present.get(policyKey(guard)), guard));
 }
 
 export function isOurState({ reqid }: XfrmState): boolean {

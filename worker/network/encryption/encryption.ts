@@ -22,6 +22,7 @@ import {
   NOTHING_ENCRYPTED,
   type EncryptionInput,
   type DesiredXfrm,
+  isGuarded,
   isOurState,
   XfrmPlanner,
 } from './desired_xfrm.ts';
@@ -142,6 +143,10 @@ export class Encryption {
   /** @throws SkeinError unless the kernel holds the policies that keep packets from leaving in clear text */
   require(view: NetworkView): void {
     this.refuseClearText(view);
+    // A view from a file has no keys. The kernel may still have all that the last daemon installed.
+    if (view.encryption?.keys.length === 0 && this.isGuarded()) {
+      return;
+    }
     if (this.appliedTo === '') {
       this.apply();
     }
@@ -224,6 +229,15 @@ export class Encryption {
     if (this.records !== undefined) {
       this.apply();
     }
+  }
+
+  private isGuarded(): boolean {
+    const { identity, kernel } = this;
+    if (identity === undefined || kernel === undefined) {
+      return false;
+    }
+    const port = encryptedPort(identity.dataPathPort);
+    return isGuarded(kernel.read().policies, plainAddress(identity.vtepAddress), port);
   }
 
   private desired(): DesiredXfrm | undefined {

@@ -15,7 +15,7 @@ export interface SelfTestDependencies {
   readonly encryption: Pick<Encryption, 'input' | 'states'>;
 }
 
-/** Tests the encrypted ones among the networks, all at once. Returns how each reaches its other nodes. */
+/** Tests all networks whose keys this daemon has, at once. Returns how each reaches its other nodes. */
 export async function testNetworks(
   dependencies: SelfTestDependencies,
   networks: readonly {
@@ -27,7 +27,7 @@ export async function testNetworks(
   }[],
 ): Promise<ReadonlyMap<Id, readonly PeerReport[]>> {
   const reports = networks.flatMap(({ networkId, view, path, isApplied }) =>
-    view?.encryption !== undefined && isApplied
+    view?.encryption?.keys.length && isApplied
       ? [testPeers(dependencies, view, path).then((peers) => [networkId, peers] as const)]
       : [],
   );

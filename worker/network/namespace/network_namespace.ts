@@ -87,6 +87,8 @@ export class NetworkNamespace implements TaskNetwork {
   private readonly crowding: Crowding;
   private retry: Timer | undefined;
   private limits: Timer | undefined;
+  /** The kernel must not follow the present view. */
+  private isShownOnly = false;
   private closed = false;
 
   constructor(dependencies: NetworkNamespaceDependencies, options: NetworkNamespaceOptions) {
@@ -144,9 +146,20 @@ export class NetworkNamespace implements TaskNetwork {
     return this.ports.size;
   }
 
+  hasTask(taskId: string): boolean {
+    return this.ports.has(taskId);
+  }
+
   setView(view: NetworkView): void {
+    this.isShownOnly = false;
     this.carried.setView(view);
     this.update();
+  }
+
+  /** Names resolve by this view. The kernel stays as it is until the next `setView`. */
+  showView(view: NetworkView): void {
+    this.isShownOnly = true;
+    this.carried.setView(view);
   }
 
   setIdentity(identity: OverlayIdentity): void {
@@ -167,7 +180,7 @@ export class NetworkNamespace implements TaskNetwork {
   /** True if everything is known that the desired state needs, and the kernel can carry it out. */
   get canApply(): boolean {
     const isHindered = this.isEncrypted && this.dependencies.encryption.unavailable !== undefined;
-    return this.carried.isComplete && !isHindered;
+    return this.carried.isComplete && !isHindered && !this.isShownOnly;
   }
 
   private get isEncrypted(): boolean {
