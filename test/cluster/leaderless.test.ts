@@ -1,9 +1,10 @@
 // The only manager's host dies. Then a worker's daemon restarts, and a container of another worker is killed. Names, the
 // virtual IP, the published port and the domain must lead to the replica that is left.
+import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { useCluster } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';
-import { type Host, lab, logOf } from './support/lab.ts';
+import { type Host, lab, logOf, taskNamespaceOf } from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
 import { service } from './support/services.ts';
 import { askDomain, askInside, askWeb, domainReaches, inside, parseWeb } from './support/traffic.ts';
@@ -26,7 +27,7 @@ test('without a leader, names resolve after a restart and dead replicas are skip
   await engine.createNetwork('shop');
   await engine.createService({
     ...service('web', { global: true, publish: PORT, networks: ['shop'] }),
-    Labels: { 'skein.domain': DOMAIN, 'skein.domain.port': '80' },
+    Labels: { 'skein.domain': `${DOMAIN}:80` },
   });
   const pids = new Map<Host, number>();
   for (const task of await cluster.whole('web', 3)) {
@@ -62,5 +63,10 @@ test('without a leader, names resolve after a restart and dead replicas are skip
 
   await lab.boot('h1');
   await eventually('three replicas by name', 60_000, async () => (await named()) === 3);
+  // The proof knows no proxies.
+  await engine.updateService('web', (spec) => ({ ...spec, Labels: {} }));
+  await eventually('no proxy', 20_000, () =>
+    cluster.hosts.every((host) => !existsSync(taskNamespaceOf(host, 'entry'))),
+  );
   await proveNetworks(cluster.hosts, 'h1');
 });

@@ -44,7 +44,7 @@ export interface ResolverDependencies {
   readonly upstream: Pick<Upstream, 'ask'>;
   /** Views of the task's networks, in the task's order, as they are now. */
   readonly views: () => readonly NetworkView[];
-  /** Whether `views` has all of them. After a restart the managers must send them first. */
+  /** Whether `views` has all of them. After a restart they must first come from the leader or from files. */
   readonly isComplete: () => boolean;
 }
 

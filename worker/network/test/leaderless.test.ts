@@ -158,7 +158,10 @@ describe.skipIf(!isRoot)('a node without a leader', () => {
     await expectReplicas('1 2 3');
     await echo('after');
     expect(associations()).toBe(before);
-    await fabric.host(1).plane.destroyOverlays();
+    const { plane } = fabric.host(1);
+    await plane.detach(CALLER.taskId);
+    await plane.detach(TASKS[0]?.id ?? '');
+    await plane.destroyOverlays();
     expect(existsSync(viewsDirectory())).toBe(false);
   }
 
