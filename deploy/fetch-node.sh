@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
 # Unpacks the newest Node.js of a release line, as its makers build it. The archive must have the published checksum.
-#   deploy/fetch-node.sh FOLDER [MAJOR]     writes FOLDER/bin/node, npm and the rest (default: 24, a long-term line)
+#   deploy/fetch-node.sh FOLDER [MAJOR [amd64|arm64]]     writes FOLDER/bin/node, npm and the rest
+# The defaults are 24, a long-term line, and this machine's processor.
 # NODEJS_ORG_MIRROR names a copy of https://nodejs.org/dist. Needs curl.
 set -euo pipefail
 
 die() { printf 'fetch-node: %s\n' "$*" >&2; exit 1; }
-[ $# -eq 1 ] || [ $# -eq 2 ] || die "usage: deploy/fetch-node.sh FOLDER [MAJOR]"
+[ $# -ge 1 ] && [ $# -le 3 ] || die "usage: deploy/fetch-node.sh FOLDER [MAJOR [amd64|arm64]]"
 folder=$1
 major=${2:-24}
 [[ $major =~ ^[0-9]+$ ]] || die "$major is no release line of Node.js: give a number such as 24"
 command -v curl >/dev/null || die "curl is missing: apt install curl ca-certificates"
-case $(uname -m) in
-  x86_64) system=linux-x64 ;;
-  aarch64) system=linux-arm64 ;;
-  *) die "skein knows no Node.js for $(uname -m)" ;;
+processor=${3:-$(uname -m)}
+case $processor in
+  amd64 | x86_64) system=linux-x64 ;;
+  arm64 | aarch64) system=linux-arm64 ;;
+  *) die "skein knows no Node.js for $processor: it runs on amd64 and arm64" ;;
 esac
 mirror=${NODEJS_ORG_MIRROR:-https://nodejs.org/dist}
 
@@ -32,4 +34,5 @@ fetch "$archive"
 (cd "$work" && sha256sum --check --status <<<"$line") || die "$archive does not have its published checksum: try again"
 mkdir -p "$folder"
 tar -xzf "$work/$archive" --strip-components=1 --no-same-owner -C "$folder"
-echo "Node.js $("$folder/bin/node" --version) is in $folder/bin"
+version=${archive#node-}
+echo "Node.js ${version%%-*} is in $folder/bin"

@@ -1,5 +1,5 @@
 // deploy/fetch-node.sh, with a mirror in a folder.
-import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -18,11 +18,23 @@ beforeEach(async () => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const fetchNode = (...major: readonly string[]) =>
-  run(`${projectRoot}deploy/fetch-node.sh`, [target, ...major], { env: mirror.env, mayFail: true });
+const fetchNode = (...choice: readonly string[]) =>
+  run(`${projectRoot}deploy/fetch-node.sh`, [target, ...choice], { env: mirror.env, mayFail: true });
 
 it('unpacks the newest release of the line', async () => {
   expect(await fetchNode()).toMatchObject({ code: 0, stdout: `Node.js v24.1.0 is in ${target}/bin\n` });
+});
+
+it.each([
+  ['amd64', 'x64'],
+  ['arm64', 'arm64'],
+])('unpacks the build for %s, and does not run it', async (architecture, processor) => {
+  await nodeMirror(folder, '24', 'no program of this machine', processor);
+  expect(await fetchNode('24', architecture)).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('node'),
+  });
+  expect(readFileSync(join(target, 'bin/node'), 'utf8')).toBe('no program of this machine');
 });
 
 it('unpacks nothing of a changed archive', async () => {

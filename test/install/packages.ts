@@ -8,15 +8,24 @@ import { nodeMirror } from './node_mirror.ts';
 export const BUILD_LIMIT_MS = 900_000;
 
 /** Writes `skein.deb` and `skein.tar.gz` of the present build into the folder. A strict umask must not show in them. */
-export async function makePackages(folder: string, node: Uint8Array | string): Promise<void> {
+export async function makePackages(
+  folder: string,
+  node: Uint8Array | string,
+  processor: string = process.arch,
+): Promise<void> {
   const [major = ''] = process.versions.node.split('.');
-  const mirror = await nodeMirror(folder, major, node);
+  const mirror = await nodeMirror(folder, major, node, processor);
   const env = { ...NPM_ENV, ...mirror.env, SKEIN_PACKAGE_NODE: major, npm_config_ignore_scripts: 'true' };
-  const script = 'umask 077; "$0" "$1"; cd "$1"; mv skein_*.deb skein.deb; mv skein-*.tar.gz skein.tar.gz';
-  await run('sh', ['-ec', script, `${projectRoot}deploy/package.sh`, folder], {
-    timeoutMs: BUILD_LIMIT_MS,
-    env,
-  });
+  const script =
+    'umask 077; "$0" "$1" "$2"; cd "$1"; mv skein_*.deb skein.deb; mv skein-*.tar.gz skein.tar.gz';
+  await run(
+    'sh',
+    ['-ec', script, `${projectRoot}deploy/package.sh`, folder, processor.replace('x64', 'amd64')],
+    {
+      timeoutMs: BUILD_LIMIT_MS,
+      env,
+    },
+  );
 }
 
 /** The manual's commands for the tar archive. They change the root, so run them only in a scratch root. */
