@@ -35,6 +35,7 @@ const LONGER = files([
   'test/install/access.test.ts',
   'test/install/debian.test.ts',
   'test/install/cluster_up.test.ts',
+  'test/install/cluster_up_archive.test.ts',
   'test/install/move_from_swarm.test.ts',
   'test/install/npm.test.ts',
   'test/install/tutorial.test.ts',

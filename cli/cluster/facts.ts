@@ -1,9 +1,17 @@
 // What `cluster up` knows when it plans: facts about hosts and their clusters, and the user's wishes. Plain data.
 
-export interface PackageFile {
+export type PackageFormat = 'deb' | 'archive';
+
+/** What a host and its package must have in common. */
+export interface PackageKind {
+  readonly format: PackageFormat;
+  /** As Debian names it. */
+  readonly architecture: string;
+}
+
+export interface PackageFile extends PackageKind {
   readonly path: string;
   readonly version: string;
-  readonly architecture: string;
 }
 
 export interface Wishes {
@@ -42,12 +50,13 @@ export interface DaemonFacts {
   readonly cluster: ClusterFacts | undefined;
 }
 
-export interface HostFacts {
+export interface HostFacts extends PackageKind {
   readonly name: string;
   readonly kernel: string;
   readonly missingModules: readonly string[];
+  readonly hasSystemd: boolean;
+  /** Of those that the tar archive needs and does not bring. */
   readonly missingPrograms: readonly string[];
-  readonly architecture: string;
   readonly freeBytes: number;
   /** How far its clock is ahead of this machine's, and how wrong that figure may be. */
   readonly clock: { readonly aheadMs: number; readonly doubtMs: number };
@@ -55,12 +64,25 @@ export interface HostFacts {
   readonly takenPorts: readonly string[];
   readonly sshAddress: string;
   readonly addresses: readonly { readonly device: string; readonly ip: string; readonly bits: number }[];
-  /** The Debian package. It is not whole if dpkg was interrupted. */
+  /** The package. It is not whole if dpkg or tar was interrupted. */
   readonly installed: { readonly version: string; readonly isWhole: boolean } | undefined;
   readonly hasCommand: boolean;
   readonly hasClusterState: boolean;
   /** Undefined if skeind does not answer. */
   readonly daemon: DaemonFacts | undefined;
+}
+
+/** The name that deploy/package.sh gives the file. */
+export function packageName({ format, architecture }: PackageKind, version: string): string {
+  return format === 'deb'
+    ? `skein_${version}_${architecture}.deb`
+    : `skein-${version}-linux-${architecture}.tar.gz`;
+}
+
+export function packageFor(host: PackageKind, packages: readonly PackageFile[]): PackageFile | undefined {
+  return packages.find(
+    ({ format, architecture }) => format === host.format && architecture === host.architecture,
+  );
 }
 
 export function isOlder(version: string, other: string): boolean {

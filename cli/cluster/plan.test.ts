@@ -4,7 +4,7 @@ import type { HostFacts, NodeFacts, Wishes } from './facts.ts';
 import { planCluster, upgradeOrder } from './plan.ts';
 
 const WISHES: Wishes = {
-  packages: [{ path: 'skein.deb', version: '1.10.0', architecture: 'amd64' }],
+  packages: [{ path: 'skein.deb', format: 'deb', version: '1.10.0', architecture: 'amd64' }],
   managers: undefined,
   advertised: new Map(),
   listenPort: undefined,
@@ -16,7 +16,9 @@ function bare(number: number, over: Partial<HostFacts> = {}): HostFacts {
     name: `h${number}`,
     kernel: '5.10.0-9-amd64',
     missingModules: [],
+    hasSystemd: true,
     missingPrograms: [],
+    format: 'deb',
     architecture: 'amd64',
     freeBytes: 2 ** 34,
     clock: { aheadMs: 0, doubtMs: 10 },
@@ -135,8 +137,10 @@ describe('problems', () => {
   it.each<[string, Partial<HostFacts>]>([
     ['Linux 5.4.0 is too old', { kernel: '5.4.0' }],
     ['its kernel lacks vxlan', { missingModules: ['vxlan'] }],
-    ['it has no apt', { missingPrograms: ['apt'], architecture: '' }],
-    ['there is no package for arm64', { architecture: 'arm64' }],
+    ['it has no systemd', { hasSystemd: false }],
+    ['it needs skein_1.10.0_arm64.deb', { architecture: 'arm64' }],
+    ['it needs skein-1.10.0-linux-amd64.tar.gz', { format: 'archive' }],
+    ['there is no package for riscv64', { architecture: 'riscv64' }],
     ['only 100 MiB', { freeBytes: 100 * 2 ** 20 }],
     ['its clock is 3600 s', { clock: { aheadMs: -3_600_000, doubtMs: 10 } }],
     ['port 2377/tcp is in use', { takenPorts: ['2377/tcp'] }],
@@ -173,6 +177,44 @@ describe('problems', () => {
   it('a slow answer is not taken for a wrong clock', () => {
     const notes = (doubtMs: number) => plan([bare(1), bare(2, { clock: { aheadMs: 5_000, doubtMs } })]).notes;
     expect([notes(4_000), notes(10)]).toEqual([[], [expect.stringContaining('its clock is 5 s')]]);
+  });
+});
+
+describe('packages', () => {
+  const kinds = (['deb', 'archive'] as const).flatMap((format) =>
+    ['amd64', 'arm64'].map((architecture) => ({ format, architecture })),
+  );
+  const packages = kinds.map((kind) => ({
+    ...kind,
+    path: `${kind.architecture}.${kind.format}`,
+    version: '1.10.0',
+  }));
+
+  it('each host gets the one of its processor and format', () => {
+    const { hosts, problems } = plan(
+      kinds.toReversed().map((kind, at) => bare(at + 1, kind)),
+      { packages },
+    );
+    expect(problems).toEqual([]);
+    expect(hosts.map(({ install }) => install?.path)).toEqual([
+      'arm64.archive',
+      'amd64.archive',
+      'arm64.deb',
+      'amd64.deb',
+    ]);
+  });
+
+  it('a host that is up to date needs none', () => {
+    const arm = members([node(1, 'leader')]).map((host) => ({ ...host, architecture: 'arm64' }));
+    expect(plan([...arm, bare(2)]).problems).toEqual([]);
+  });
+
+  it('only the tar archive needs programs on the host', () => {
+    const missingPrograms = ['crun', 'conmon'];
+    const hosts = [bare(1, { missingPrograms }), bare(2, { missingPrograms, format: 'archive' })];
+    expect(plan(hosts, { packages }).problems).toEqual([
+      expect.stringContaining('h2: it lacks crun, conmon'),
+    ]);
   });
 });
 

@@ -7,6 +7,7 @@ import {
   isOlder,
   type NodeFacts,
   type PackageFile,
+  packageFor,
   type Wishes,
 } from './facts.ts';
 import {
@@ -15,6 +16,7 @@ import {
   clockGapMs,
   daemonProblems,
   needsPackage,
+  packageProblems,
   systemProblems,
 } from './host_checks.ts';
 
@@ -86,7 +88,8 @@ export function planCluster(hosts: readonly HostFacts[], wishes: Wishes): Plan {
     problems: [
       ...pairs.flatMap(({ host, plan }) =>
         [
-          ...systemProblems(host, packageFor(host, wishes)),
+          ...systemProblems(host),
+          ...packageProblems(host, wishes.packages),
           ...daemonProblems(host),
           ...(isInCluster(host) ? memberProblems(situation, host) : newcomerProblems(situation, host, plan)),
         ].map((problem) => `${host.name}: ${problem}`),
@@ -130,10 +133,6 @@ function nodeOf({ daemon }: HostFacts, nodes: readonly NodeFacts[]): NodeFacts |
   return nodes.find(({ id }) => id === daemon?.nodeId);
 }
 
-function packageFor(host: HostFacts, { packages }: Wishes): PackageFile | undefined {
-  return packages.find(({ architecture }) => architecture === host.architecture);
-}
-
 /** The first new hosts fill the managers up, but never to an even number. */
 function newManagers({ hosts, nodes, wishes }: Situation): readonly HostFacts[] {
   const newcomers = hosts.filter((host) => !isInCluster(host));
@@ -145,7 +144,7 @@ function newManagers({ hosts, nodes, wishes }: Situation): readonly HostFacts[] 
 
 function planHost({ first, wishes, nodes }: Situation, host: HostFacts, isNewManager: boolean): HostPlan {
   const node = nodeOf(host, nodes);
-  const file = packageFor(host, wishes);
+  const file = packageFor(host, wishes.packages);
   const firstAddress = chooseAddress(first, wishes.advertised.get(first.name));
   const newEntry = host === first ? 'init' : 'join';
   return {
@@ -155,7 +154,7 @@ function planHost({ first, wishes, nodes }: Situation, host: HostFacts, isNewMan
     role: isNewManager || (node !== undefined && isManager(node)) ? 'manager' : 'worker',
     entry: isInCluster(host) ? 'member' : newEntry,
     nodeId: node?.id ?? '',
-    install: file !== undefined && needsPackage(host, file) ? file : undefined,
+    install: file !== undefined && needsPackage(host, file.version) ? file : undefined,
     installedVersion: host.installed?.version,
   };
 }

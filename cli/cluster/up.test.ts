@@ -12,6 +12,7 @@ it.each([
   ['--advertise-addr=192.0.2.1 a b', 125, 'say which host'],
   ['--advertise-addr=c=eth0 a b', 125, 'not among the hosts'],
   ['--package=skein.tar.gz a', 1, 'must be named skein_VERSION_ARCH.deb'],
+  ['--package=/nonexistent/skein-1.2.0-linux-arm64.tar.gz a', 1, 'no such file'],
   ['--package=/nonexistent/skein_1.0.0_amd64.deb a', 1, 'no such file'],
 ])('cluster up %s is refused before a host is called', async (line, code, text) => {
   // There is no ssh in this path.
@@ -32,10 +33,10 @@ it('passes on the user that a cloud image names when it refuses root', async () 
 it('warns of programs that are missing or too old', () => {
   const lines = (restic: string, haproxy: string) =>
     `has rsync rsync  version 3.2.7  protocol version 31\nhas restic ${restic}\nhas haproxy ${haproxy}\n`;
-  expect(programWarnings(lines('restic 0.14.0 compiled with go1.19.8', 'HAProxy version 3.0.11-1'))).toEqual(
-    [],
-  );
-  expect(programWarnings(lines('', 'HAProxy version 2.4.24-0ubuntu0.22.04.1'))).toEqual([
+  expect(
+    programWarnings(lines('restic 0.14.0 compiled with go1.19.8', 'HAProxy version 3.0.11-1'), 'deb'),
+  ).toEqual([]);
+  expect(programWarnings(lines('', 'HAProxy version 2.4.24-0ubuntu0.22.04.1'), 'deb')).toEqual([
     'apt could not install restic, which backups need: install it there',
     'haproxy 2.4.24 is too old for domains: install 2.6 or later there',
   ]);

@@ -100,13 +100,22 @@ function planText({ hosts, notes }: Plan): string {
     [host.name, host.address, host.role, stepsOf(host) || 'nothing to do'].join('\t'),
   );
   const remarks = [
-    ...new Set(hosts.flatMap(({ install }) => (install === undefined ? [] : `Package: ${install.path}\n`))),
+    ...packageLines(hosts),
     ...(hosts.some(isUpgrade)
       ? ['Nodes are upgraded one at a time, the leader last. Containers run on.\n']
       : []),
     ...notes.map((note) => `Note: ${note}\n`),
   ];
   return `\n${alignColumns(['HOST\tADDRESS\tROLE\tPLAN', ...rows])}\n${remarks.join('')}`;
+}
+
+/** Names the hosts of each package only if there are several packages. */
+function packageLines(hosts: readonly HostPlan[]): readonly string[] {
+  const paths = [...new Set(hosts.map(({ install }) => install?.path))].filter((path) => path !== undefined);
+  return paths.map((path) => {
+    const names = hosts.filter(({ install }) => install?.path === path).map(({ name }) => name);
+    return paths.length === 1 ? `Package: ${path}\n` : `Package: ${path} for ${names.join(', ')}\n`;
+  });
 }
 
 function planJson({ hosts, notes }: Plan) {
@@ -118,6 +127,7 @@ function planJson({ hosts, notes }: Plan) {
       Entry: host.entry,
       InstalledVersion: host.installedVersion ?? '',
       NewVersion: host.install?.version ?? '',
+      Package: host.install?.path ?? '',
     })),
     Notes: notes,
   };

@@ -1,0 +1,88 @@
+// The shell scripts that install a package on a host. They read the file from their input. Their arguments are its version,
+// its size and its processor.
+import type { PackageFormat } from './facts.ts';
+
+/** Holds the version while an archive is unpacked, so that the next run repeats an install that was interrupted. */
+export const UNPACKING_MARK = '/usr/lib/skein/unpacking';
+
+/** What follows goes on if the connection breaks. */
+const receiveAs = (name: string) => `
+folder=$(mktemp -d /var/tmp/skein.XXXXXX) && cd "$folder" || exit
+trap 'rm -rf "$folder"' EXIT
+trap '' HUP PIPE
+cat >${name} && [ "$(wc -c <${name})" = "$2" ] || { echo "the package did not arrive whole" >&2; exit 1; }`;
+
+const TELL_VERSIONS = `
+echo "has rsync $(rsync --version 2>/dev/null | head -n 1)"
+echo "has restic $(restic version 2>/dev/null | head -n 1)"
+echo "has haproxy $(haproxy -v 2>/dev/null | head -n 1)"`;
+
+/**
+ * apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
+ * The second try is for a host with old package lists or an interrupted dpkg.
+ * `apt-get update` does not wait for its lock, which cloud-init or apt-daily may hold at the first boot. So it is repeated.
+ * Then come the programs that only some features need, each with its version. HAProxy comes without its own service.
+ */
+const INSTALL_DEB = `
+${receiveAs('skein.deb')}
+field() { dpkg-deb -f skein.deb "$1"; }
+[ "$(field Package) $(field Version) $(field Architecture)" = "skein $1 $3" ] ||
+  { echo "the file is not the package of skein $1 for $3" >&2; exit 1; }
+chmod a+rX . skein.deb
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+get() { apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 "$@"; }
+install() { get -o Dpkg::Options::=--force-confold ./skein.deb; }
+update() {
+  [ ! -e updated ] || return 0
+  for try in $(seq 120); do
+    apt-get update -q -o Acquire::Retries=0 >updated 2>&1 || ! grep -q 'Could not get lock' updated || { sleep 5; continue; }
+    break
+  done
+}
+also() { command -v "$1" || get -o Acquire::Retries=0 "$1" || { update; get -o Acquire::Retries=0 "$1"; }; }
+finish() {
+  {
+    also rsync
+    also restic
+    command -v haproxy || systemctl cat haproxy.service || {
+      systemctl mask --runtime haproxy.service && also haproxy
+      systemctl unmask --runtime --no-reload haproxy.service
+      systemctl disable haproxy.service
+    }
+  } >/dev/null 2>&1
+  ${TELL_VERSIONS}
+  exit 0
+}
+install >first 2>&1 && finish
+dpkg --force-confold --configure -a >/dev/null 2>&1
+update
+install >second 2>&1 && finish
+{
+  echo "apt could not install the package:"; tail -n 12 first
+  echo "After apt-get update:"; grep '^[EW]:' updated | tail -n 3; tail -n 6 second
+} >&2
+exit 1`;
+
+/**
+ * Does what the manual says for the tar archive. An archive that names a folder is refused, because tar would replace a
+ * link of the host by it. That of 1.0.0 does. The name of koffi's package tells the processor.
+ */
+const INSTALL_ARCHIVE = `
+${receiveAs('skein.tar.gz')}
+tar -tzf skein.tar.gz >names && grep -q "/koffi-linux-$(echo "$3" | sed s/amd64/x64/)/" names &&
+  tar -xzOf skein.tar.gz usr/lib/skein/package.json >about && grep -qF "\\"version\\": \\"$1\\"" about ||
+  { echo "the file is not the archive of skein $1 for $3" >&2; exit 1; }
+! grep -qv '^usr/.*[^/]$' names || { echo "this archive would replace folders of the host: take that of 1.1.0 or later" >&2; exit 1; }
+umask 022
+[ -e ${UNPACKING_MARK} ] || [ ! -e /usr/lib/skein/package.json ] && enable='systemctl enable skeind.service' || enable=true
+{
+  mkdir -p /usr/lib/skein && echo "$1" >${UNPACKING_MARK} && tar -C / -xzf skein.tar.gz &&
+    groupadd --system --force docker && { /usr/bin/skeind --add-ssh-account || true; } &&
+    systemctl daemon-reload && $enable && systemctl restart skeind.service && rm ${UNPACKING_MARK}
+} >said 2>&1 || { echo "the archive could not be installed:"; tail -n 12 said; exit 1; } >&2
+${TELL_VERSIONS}`;
+
+export const INSTALL_SCRIPTS: Readonly<Record<PackageFormat, string>> = {
+  deb: INSTALL_DEB,
+  archive: INSTALL_ARCHIVE,
+};
