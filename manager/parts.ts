@@ -10,9 +10,7 @@ import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { Random } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/objects/store.ts';
-import type { Send } from './alerts/channels/api.ts';
-import type { NodeRoundsDependencies } from './alerts/node_rounds.ts';
-import { AlertWatcher } from './alerts/watcher.ts';
+import { AlertWatcher, type WatcherDependencies } from './alerts/watcher.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
 import { probesOf } from './autoscaler/scaled_services.ts';
@@ -73,7 +71,7 @@ export interface PartsDependencies {
   /** Reaches the daemon of this host. */
   readonly backupWork: BackupDriversDependencies['work'];
   /** Reaches the channels of alerts, and the nodes for their facts; absent: the leader sends no alerts. */
-  readonly alerting?: (Pick<NodeRoundsDependencies, 'askFacts'> & { readonly send: Send }) | undefined;
+  readonly alerting?: Pick<WatcherDependencies, 'askFacts' | 'send' | 'loneImages'> | undefined;
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
   /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */

@@ -54,6 +54,7 @@ import { outageFile } from './alerts/outage_file.ts';
 import { OutageWatch } from './alerts/outage_watch.ts';
 import { AlertCalls } from './alerts/service.ts';
 import { BackupMaker } from './backup/service.ts';
+import { postToNode } from './channels/node_calls.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import { NodeSteps } from './data_moves/node_steps.ts';
@@ -74,6 +75,7 @@ import type { LogBroker } from './logs/broker.ts';
 import type { MemberFile } from './raft/member_file.ts';
 import { Overview } from './overview/overview.ts';
 import { ImageCatalog } from './images/catalog.ts';
+import { CopyKeeper } from './images/copy_keeper.ts';
 import { ImageRelay } from './images/relay.ts';
 import { SourceChannels } from './images/source_channels.ts';
 import { Spools } from './images/spools.ts';
@@ -161,6 +163,7 @@ export class RunningManager {
           workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
         alerting: {
           send,
+          loneImages: () => this.images.listLone(),
           askFacts: (nodeId, skipsLinks, signal): Promise<NodeFacts> =>
             askFacts(sources.openOrdinary(nodeId), skipsLinks, signal),
         },
@@ -168,7 +171,17 @@ export class RunningManager {
       });
     this.store = store;
     this.dispatcher = dispatcher;
-    this.createLoops = createLoops;
+    this.createLoops = () => [
+      ...createLoops(),
+      new CopyKeeper({
+        store,
+        clock,
+        log: log.child({ part: 'images' }),
+        catalog: this.images,
+        order: (nodeId, { name, pinnedId }, signal) =>
+          postToNode(sources.openOrdinary(nodeId), `/skein/images/${pinnedId}/copy`, { Name: name }, signal),
+      }),
+    ];
     this.keeper = new LockKeeper(
       { store, raft, clock, random, log: log.child({ part: 'lock' }), onLock: dependencies.onLock },
       { directory: config.directory, lock },

@@ -6,6 +6,7 @@ import { defineCommand } from '../command.ts';
 import { tellAddresses } from '../domain/addresses.ts';
 import { imageVolumes } from '../image/declared_volumes.ts';
 import { readEnvironmentFile } from '../opts/pairs.ts';
+import { awaitSecondCopies } from '../image/second_copies.ts';
 import { waitForService } from '../progress/wait.ts';
 import { CREATE_FLAGS } from './spec/create_flags.ts';
 import { buildSpec } from './spec/create_spec.ts';
@@ -93,6 +94,9 @@ export const command = defineCommand({
     }
     stdout.write(`${created.ID}\n`);
     const code = flags.detach ? 0 : await waitForService(context, created, { quiet: flags.quiet });
+    if (!flags.detach && code === 0) {
+      await awaitSecondCopies(context, [flags.name ?? ''], flags.quiet);
+    }
     if (domainsOf(spec).length > 0) {
       await tellAddresses(context, {
         services: new Set([created.ID]),

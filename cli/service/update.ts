@@ -6,6 +6,7 @@ import type { Service } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { tellAddresses } from '../domain/addresses.ts';
 import { UsageError } from '../errors.ts';
+import { awaitSecondCopies } from '../image/second_copies.ts';
 import { waitForService } from '../progress/wait.ts';
 import { checkRulesKnown } from './spec/domain_rules.ts';
 import { domainsOf } from './spec/domains.ts';
@@ -79,6 +80,9 @@ export const command = defineCommand({
     const code = flags.detach
       ? 0
       : await waitForService(context, service, { quiet: flags.quiet, rollbackAsked: flags.rollback });
+    if (!flags.detach && code === 0 && newImage !== undefined) {
+      await awaitSecondCopies(context, [service.Spec.Name], flags.quiet);
+    }
     if (!flags.rollback && domainsOf(body).length > 0) {
       await tellAddresses(context, {
         services: new Set([service.ID]),

@@ -1,13 +1,14 @@
 // Builds the images of a project on the manager that the command talks to. The other nodes fetch them from there.
 import { isAbsolute, resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { builtTag } from '../../shared/api/deployed_images.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { imageVolumes } from '../image/declared_volumes.ts';
 import { atPlace } from './compose/errors.ts';
 import type { LoadedProject } from './compose/load.ts';
 import type { Build, Project } from './compose/project.ts';
-import { builtName, builtTag, type ChosenImage } from './images.ts';
+import { builtName, type ChosenImage } from './images.ts';
 import { groupBy } from './model.ts';
 import { ulimitsOf } from './specs/container.ts';
 

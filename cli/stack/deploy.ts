@@ -1,4 +1,5 @@
 // skein stack deploy: files to a project, the project to specs, and then the course that rollout/ runs.
+import { isBuiltImage } from '../../shared/api/deployed_images.ts';
 import type { DataList } from '../client/cluster_data.ts';
 import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -11,7 +12,7 @@ import { COMPOSE_FLAGS, loadOptions } from './compose/flags.ts';
 import { type LoadedProject, loadProject } from './compose/load.ts';
 import type { Project } from './compose/project.ts';
 import { partOfGoal, selectedKeys } from './daily/selection.ts';
-import { builtName, type ChosenImage, isBuiltImage, resolveImages } from './images.ts';
+import { builtName, type ChosenImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
 import { readCommit, readOrigin } from './origin.ts';
 import { followProject } from './project_context.ts';

@@ -1,4 +1,5 @@
 // Finds out exactly which image each service gets, so that a plan sees a change and a rollback can return to it.
+import { isBuiltImage } from '../../shared/api/deployed_images.ts';
 import { archiveTarget, carrierName, FILES_LABEL } from '../../shared/api/shipped_files.ts';
 import { IMAGE_PATHS_LABEL, slugOf } from '../../shared/api/stack_names.ts';
 import { once } from '../../shared/once.ts';
@@ -33,15 +34,6 @@ export interface ChosenImage {
 
 export function builtName(stack: string, key: string): string {
   return slugOf(`${stack}-${key}`).toLowerCase();
-}
-
-/** Each build has a tag of its own, so that it cannot reach a service before the deploy says so. */
-export function builtTag(id: string): string {
-  return `build-${id.replace('sha256:', '').slice(0, 12)}`;
-}
-
-export function isBuiltImage(reference: string): boolean {
-  return /:build-[0-9a-f]{12}$/.test(reference);
 }
 
 /** The names of the images that a deploy has made for the service. */

@@ -1,4 +1,5 @@
 // skein stack rollback: deploys the specs of an earlier release again.
+import { isBuiltImage } from '../../shared/api/deployed_images.ts';
 import { FILES_DATA_LABEL, FILES_ONCE_LABEL } from '../../shared/api/shipped_files.ts';
 import { isGood, RELEASE_COMMIT_LABEL, RELEASE_MODIFIED_LABEL } from '../../shared/api/stack_history.ts';
 import type { Client } from '../client/client.ts';
@@ -9,7 +10,7 @@ import { toggle, unsigned } from '../flags/flag.ts';
 import { imagePath } from '../image/reference.ts';
 import { PROJECT_FLAGS } from './compose/flags.ts';
 import { stackName } from './daily/target.ts';
-import { isBuiltImage, madeImageId } from './images.ts';
+import { madeImageId } from './images.ts';
 import {
   type ClusterState,
   IMAGE_ID_LABEL,
@@ -138,10 +139,11 @@ async function withSameImage(api: Client, spec: ServiceSpec): Promise<ServiceSpe
   }
   if (
     id === undefined ||
-    (await api.get(`/images/${imagePath(id)}/json`).catch(accepting(404))) === undefined
+    ((await api.get(`/images/${imagePath(id)}/json`).catch(accepting(404))) ??
+      (await madeImageId(api, id))) === undefined
   ) {
     throw new CliError(
-      `this manager lacks ${imageText(spec)}, the image of ${spec.Name}: ask the one that made it, or deploy the earlier source. Nothing was changed`,
+      `no node that is up has ${imageText(spec)}, the image of ${spec.Name}: start the one that made it, or deploy the earlier source. Nothing was changed`,
     );
   }
   return {

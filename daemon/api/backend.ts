@@ -6,6 +6,7 @@ import type { NodeAvailability, NodeDescription } from '../../shared/model/node.
 import type { BackupService } from '../../shared/protocol/backup.ts';
 import type { ClusterSettings } from '../../shared/protocol/manager_process.ts';
 import type { ControlService, ManagerState } from '../../shared/protocol/control.ts';
+import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
@@ -96,6 +97,7 @@ export interface NodeBackend {
   access(): AccessService;
   alerts(): AlertService;
   overview(): OverviewService;
+  imageCatalog(): Pick<ImageCatalogService, 'find' | 'listLone'>;
   managerState(): Promise<ManagerState>;
   /** A stream of bytes to the API of another node. @throws SkeinError `not-a-manager` */
   openChannel(nodeId: Id): Duplex;

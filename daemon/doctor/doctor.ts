@@ -68,17 +68,19 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks, data, backups, domains, releases, alerts, access] = await Promise.all([
-        allNodes(control, {}, context, (one) => one),
-        allServices(control, { filters: {}, status: false }, context, (one) => one),
-        allTasks(control, {}, context),
-        control.listData({ node: '' }, context).catch(ignoreEarlierLeader),
-        node.backup().getStatus(context),
-        node.overview().listDomains(context),
-        recentReleases(control, context).catch(ignoreEarlierLeader),
-        node.alerts().getStatus(context).catch(ignoreEarlierLeader),
-        node.access().list(context).catch(ignoreEarlierLeader),
-      ]);
+      const [nodes, listed, tasks, data, backups, domains, releases, alerts, access, loneImages] =
+        await Promise.all([
+          allNodes(control, {}, context, (one) => one),
+          allServices(control, { filters: {}, status: false }, context, (one) => one),
+          allTasks(control, {}, context),
+          control.listData({ node: '' }, context).catch(ignoreEarlierLeader),
+          node.backup().getStatus(context),
+          node.overview().listDomains(context),
+          recentReleases(control, context).catch(ignoreEarlierLeader),
+          node.alerts().getStatus(context).catch(ignoreEarlierLeader),
+          node.access().list(context).catch(ignoreEarlierLeader),
+          node.imageCatalog().listLone({}, context).catch(ignoreEarlierLeader),
+        ]);
       return {
         nodes,
         services: listed.map(({ service }) => service),
@@ -87,6 +89,7 @@ export class Doctor {
         backups,
         domains,
         releases,
+        loneImages,
         channels: alerts?.channels,
         grants: grantsAmong(access?.records ?? []),
       };

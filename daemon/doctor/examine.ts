@@ -39,6 +39,7 @@ export interface ExamineDependencies {
     | 'overview'
     | 'alerts'
     | 'access'
+    | 'imageCatalog'
   >;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];

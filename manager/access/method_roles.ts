@@ -14,7 +14,7 @@ const VIEW = {
     ListStacks GetStack GetRollout ListServices GetService ListTasks StreamTasks GetTask ExplainTask ListNetworks
     GetNetwork ListSecrets GetSecret ListConfigs GetConfig`,
   Figures: 'Read',
-  ImageCatalog: 'Find',
+  ImageCatalog: 'Find ListLone',
   Logs: 'Subscribe',
   Manager: 'GetState',
   Overview: 'Watch ListDomains ReadHistory',

@@ -1,5 +1,5 @@
 // Says what a replica does after a person has released its home. Pure.
-import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
+import { suitsTask } from '../../shared/model/placement/processor.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { absence } from '../../shared/task_volumes.ts';
@@ -25,10 +25,7 @@ export function outlook(sources: HomeSources, task: Task, released: Site): strin
         destination.data.flatMap(({ avoided }) => avoided).map((site) => [site.nodeId, site]),
       );
       const hasNode = [...sources.view.all('node')].some(
-        (node) =>
-          !old.has(node.id) &&
-          absence(node) === undefined &&
-          placementAllows(taskSpecOf(task).placement, node),
+        (node) => !old.has(node.id) && absence(node) === undefined && suitsTask(taskSpecOf(task), node),
       );
       if (hasNode) {
         return `${name} starts without the data${old.has(released.nodeId) ? ' on another node' : ''}.`;

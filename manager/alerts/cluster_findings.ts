@@ -6,6 +6,7 @@ import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
 import { grantsAmong } from '../../shared/model/access.ts';
 import type { Finding } from '../../shared/doctor/finding.ts';
 import type { DataCopy } from '../../shared/protocol/data.ts';
+import type { LoneImage } from '../../shared/protocol/images.ts';
 import { withAdvice } from '../advice/advised_copies.ts';
 import { inventory } from '../advice/inventory.ts';
 import { backupStatus } from '../backup/status/backups.ts';
@@ -20,6 +21,7 @@ export interface ClusterFindingsDependencies {
   readonly store: Store;
   readonly clock: Clock;
   readonly volumes: VolumePlaces;
+  readonly loneImages: () => Promise<readonly LoneImage[]>;
 }
 
 export interface ClusterFindings {
@@ -28,7 +30,7 @@ export interface ClusterFindings {
 }
 
 export async function clusterFindings(
-  { store, clock, volumes }: ClusterFindingsDependencies,
+  { store, clock, volumes, loneImages }: ClusterFindingsDependencies,
   signal: AbortSignal,
 ): Promise<ClusterFindings> {
   const sources = { view: store.view, places: volumes, now: store.now() };
@@ -38,6 +40,7 @@ export async function clusterFindings(
   const services = [...store.view.all('service')];
   const withNote = dataNoter(store.view, volumes, store.now());
   const tasks = await inSlices(clock, mapped(store.scan('task', {}), withNote), signal);
+  const lone = await loneImages();
   const { view } = store;
   const cluster = {
     nodes: [...view.all('node')],
@@ -47,6 +50,7 @@ export async function clusterFindings(
     backups: backupStatus(view),
     domains: oneDomainEach(domains),
     releases: allReleases(view),
+    loneImages: lone,
     channels: channelViews(view),
     grants: grantsAmong(view.all('access')),
   };

@@ -66,6 +66,7 @@ async function scene(...channels: readonly string[]) {
     clock,
     log: silentLogger,
     volumes: new VolumePlaces(),
+    loneImages: async () => [],
     send,
     askFacts: async (nodeId, skipsLinks, signal) => {
       world.questions.push(`${nodeId}${skipsLinks ? '' : ' links'}`);

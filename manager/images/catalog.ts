@@ -1,8 +1,9 @@
 // The leader's memory of which node keeps which image. Nothing of it enters Raft: every node tells a new leader again. A node's
 // word is only a hint where to ask, because the node that fetches checks every byte.
+import { isDeployedName } from '../../shared/api/deployed_images.ts';
 import { imagesOf } from '../../shared/container/shipped_images.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { upgradeProblem } from '../../shared/model/features.ts';
+import { hasFeature, upgradeProblem } from '../../shared/model/features.ts';
 import { type ImagePin, type KeptImage, pinOf } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -14,11 +15,13 @@ import type {
   ImageSource,
   ImageVerdict,
   KeptImages,
+  LoneImage,
   WantedImage,
 } from '../../shared/protocol/images.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type Random, randomInt } from '../../shared/random.ts';
 import type { Store, StoreChange } from '../store/api.ts';
+import { isStaying, isUp } from './copy_targets.ts';
 import { imageNotYours } from './errors.ts';
 import { ImageNeeds, isLiving, keyOf } from './needs.ts';
 
@@ -31,6 +34,16 @@ export interface ImageCatalogDependencies {
   readonly random: Random;
   readonly selfId: () => Id;
 }
+
+/** The leader's loop that makes second copies. */
+export interface CopyWork {
+  /** A node has reported its images. */
+  changed(): void;
+  isOrdered(nodeId: Id, imageId: string): boolean;
+  loneImages(): readonly LoneImage[];
+}
+
+const NO_HOLDERS: ReadonlyMap<Id, KeptImage> = new Map();
 
 interface NodeFacts {
   /** The nodes that are up and share images, but have not reported yet. */
@@ -49,6 +62,7 @@ export class ImageCatalog implements ImageCatalogService {
   private nodeFacts: NodeFacts | undefined;
   /** Undefined until the first review. */
   private needs: ImageNeeds | undefined;
+  private copyWork: CopyWork | undefined;
 
   constructor(dependencies: ImageCatalogDependencies) {
     this.dependencies = dependencies;
@@ -75,6 +89,14 @@ export class ImageCatalog implements ImageCatalogService {
     this.needs = undefined;
   }
 
+  /** @returns a function that ends this */
+  attach(work: CopyWork): () => void {
+    this.copyWork = work;
+    return () => {
+      this.copyWork = this.copyWork === work ? undefined : this.copyWork;
+    };
+  }
+
   async report({ images }: KeptImages, context: CallContext): Promise<void> {
     const nodeId = callerOf(context);
     const { view } = this.dependencies.store;
@@ -93,6 +115,7 @@ export class ImageCatalog implements ImageCatalogService {
     }
     this.reported.set(nodeId, keys);
     this.nodeFacts?.unreported.delete(nodeId);
+    this.copyWork?.changed();
   }
 
   async review({ images }: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]> {
@@ -102,7 +125,7 @@ export class ImageCatalog implements ImageCatalogService {
     const { view } = this.dependencies.store;
     const isOther = (id: Id): boolean => id !== nodeId && isUp(view.get('node', id));
     return images.map((image) => {
-      const need = needOf(image);
+      const need = needOf(image, (key) => this.isAmongFirstTwo(key, nodeId));
       // Thousands of nodes may have what a registry has, and their copies do not matter.
       const matters = image.origin !== 'pulled' || need.isPinned;
       return {
@@ -111,22 +134,17 @@ export class ImageCatalog implements ImageCatalogService {
         isElsewhere: matters && this.isKept(image.id, isOther),
         isMadeElsewhere:
           matters && this.isKept(image.id, (id, { origin }) => origin === 'made' && isOther(id)),
+        isScarce: matters && need.service !== '' && this.isScarce(image.id, nodeId),
       };
     });
   }
 
-  async locate({ name, pinnedId }: WantedImage, context: CallContext): Promise<ImageLocation> {
+  async locate(wanted: WantedImage, context: CallContext): Promise<ImageLocation> {
     const nodeId = callerOf(context);
     const { view } = this.dependencies.store;
-    const spec = view
-      .tasksByNode(nodeId)
-      .filter(isLiving)
-      .flatMap((task) => imagesOf(task.spec.container))
-      .find(({ image, imagePin }) => image === name && (imagePin?.id ?? '') === pinnedId);
-    if (spec === undefined) {
-      throw imageNotYours();
-    }
-    const id = this.idOf(keyOf(name), spec.imagePin);
+    const id = this.copyWork?.isOrdered(nodeId, wanted.pinnedId)
+      ? wanted.pinnedId
+      : this.idForTask(nodeId, wanted);
     const relays = view.managers().filter((node) => isSource(node) && node.managerStatus !== undefined);
     const keepers = this.drawn([...(this.keepers.get(id)?.keys() ?? [])], (one) =>
       one === nodeId ? undefined : view.get('node', one),
@@ -145,7 +163,8 @@ export class ImageCatalog implements ImageCatalogService {
       'running one version of it everywhere',
     );
     const silent = this.managers().find(({ id }) => !this.reported.has(id));
-    const all = [...(this.keepers.get(name)?.keys() ?? [])].flatMap((nodeId) => this.claimOf(name, nodeId));
+    const made = [...this.holdersOf(name).keys()].flatMap((nodeId) => this.claimOf(name, nodeId));
+    const all = made.length > 0 ? made : this.claimsOfCopies(name);
     // Thousands of workers may have pulled it, and one of them says as much as all.
     const puller = all.find((claim) => claim.isPulled && !claim.isManager);
     const claims = all.filter((claim) => claim === puller || !claim.isPulled || claim.isManager);
@@ -153,7 +172,30 @@ export class ImageCatalog implements ImageCatalogService {
       claims,
       silentManager: silent === undefined ? '' : hostnameOf(silent),
       upgradeProblem: problem ?? '',
+      keepsOwnImages: this.managers().every((node) => hasFeature(node, 'image-copies')),
     };
+  }
+
+  async listLone(): Promise<readonly LoneImage[]> {
+    return this.copyWork?.loneImages() ?? [];
+  }
+
+  /** @param key an image's id, or a full name. The nodes may be down or removed. */
+  holdersOf(key: string): ReadonlyMap<Id, KeptImage> {
+    return this.keepers.get(key) ?? NO_HOLDERS;
+  }
+
+  /** The image with this id or name, on a node that is up. A manager's word comes first. */
+  imageOf(key: string): KeptImage | undefined {
+    const { view } = this.dependencies.store;
+    const holders = this.holdersOf(key);
+    const nodeIds = [...this.managers().map(({ id }) => id), ...holders.keys()];
+    return holders.get(nodeIds.find((id) => holders.has(id) && isUp(view.get('node', id))) ?? '');
+  }
+
+  /** Grows with the number of the node's images. */
+  loadOf(nodeId: Id): number {
+    return this.reported.get(nodeId)?.length ?? 0;
   }
 
   /** False while nodes that are up have not told this leader of their images. */
@@ -204,6 +246,19 @@ export class ImageCatalog implements ImageCatalogService {
       .filter((node) => node.description !== undefined && isManager(node));
   }
 
+  /** @throws SkeinError `image-not-yours` */
+  private idForTask(nodeId: Id, { name, pinnedId }: WantedImage): string {
+    const spec = this.dependencies.store.view
+      .tasksByNode(nodeId)
+      .filter(isLiving)
+      .flatMap((task) => imagesOf(task.spec.container))
+      .find(({ image, imagePin }) => image === name && (imagePin?.id ?? '') === pinnedId);
+    if (spec === undefined) {
+      throw imageNotYours();
+    }
+    return this.idOf(keyOf(name), spec.imagePin);
+  }
+
   /** Only a manager's word counts here, because no user sees this choice. */
   private idOf(key: string, pin: ImagePin | undefined): string {
     const isNodeUp = (id: Id): boolean => isUp(this.dependencies.store.view.get('node', id));
@@ -228,6 +283,43 @@ export class ImageCatalog implements ImageCatalogService {
       }
     }
     return false;
+  }
+
+  /** True unless two of the holders that count stay. It stops at the second, because thousands may have the image. */
+  private lacksTwo(key: string, counts: (nodeId: Id, image: KeptImage) => boolean): boolean {
+    const { view } = this.dependencies.store;
+    let found = 0;
+    return !this.isKept(key, (nodeId, image) => {
+      found += Number(counts(nodeId, image) && isStaying(view.get('node', nodeId)));
+      return found === 2;
+    });
+  }
+
+  private isScarce(id: string, nodeId: Id): boolean {
+    return this.lacksTwo(id, (other) => other !== nodeId);
+  }
+
+  /** All nodes get the same order of the holders, so those that prune at the same time leave two copies. */
+  private isAmongFirstTwo(key: string, nodeId: Id): boolean {
+    const isOwnStaying = isStaying(this.dependencies.store.view.get('node', nodeId));
+    return this.lacksTwo(
+      key,
+      (other, { origin }) => other !== nodeId && (!isOwnStaying || origin === 'made' || other < nodeId),
+    );
+  }
+
+  /** Copies speak for a maker that is gone, but only of an id or a name that cannot move. */
+  private claimsOfCopies(name: string): readonly ImageClaim[] {
+    const { view } = this.dependencies.store;
+    const holders = name.startsWith('sha256:') || isDeployedName(name) ? this.holdersOf(name) : NO_HOLDERS;
+    return [...holders].flatMap(([nodeId, image]) => {
+      const node = view.get('node', nodeId);
+      if (node === undefined || !isUp(node)) {
+        return [];
+      }
+      const pin = pinOf(image, nodeId, 0);
+      return [{ pin, hostname: hostnameOf(node), isManager: isManager(node), isPulled: false }];
+    });
   }
 
   private claimOf(name: string, nodeId: Id): ImageClaim[] {
@@ -284,11 +376,6 @@ export function callerOf({ peer }: CallContext): Id {
     throw imageNotYours();
   }
   return peer.nodeId;
-}
-
-/** After an election a node's state is unknown until it has found the leader. */
-function isUp(node: Node | undefined): boolean {
-  return node !== undefined && node.status.state !== 'down';
 }
 
 function isManager(node: Node): boolean {

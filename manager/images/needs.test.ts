@@ -48,7 +48,7 @@ it('the needs are those of the living tasks, also when tasks change during the f
       const check = async (): Promise<void> => {
         const needOf = await needs.current();
         const used = [...store.view.all('task')].filter(isLiving).map(({ spec }) => spec.container.image);
-        expect(IMAGES.filter((id) => needOf(kept(id)).service !== '')).toEqual(
+        expect(IMAGES.filter((id) => needOf(kept(id), () => false).service !== '')).toEqual(
           IMAGES.filter((id) => used.includes(id)),
         );
       };
@@ -83,7 +83,9 @@ it('the node that made an image keeps it while a release names it', async () => 
   const [id = ''] = IMAGES;
   const users = async () => {
     const needOf = await needs.current();
-    return (['made', 'copied'] as const).map((origin) => needOf({ ...kept(id), origin }).service);
+    return (['made', 'copied'] as const).map(
+      (origin) => needOf({ ...kept(id), origin }, () => false).service,
+    );
   };
   const release = config({ id: 'release' });
   const labels = { [RELEASE_IMAGES_LABEL]: `db other:1\nweb ${id}` };

@@ -9,7 +9,7 @@ import type { ContainerSpec } from '../../shared/model/container.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { type ContainerTask, isContainerTask, isTerminal, type Task } from '../../shared/model/task.ts';
-import type { Store, StoreChange } from '../store/api.ts';
+import type { ReadView, Store, StoreChange } from '../store/api.ts';
 
 /** What the image of a spec is found by: a digest or id (`sha256:…`), or a full name with a tag. */
 export function keyOf(image: string): string {
@@ -31,8 +31,26 @@ interface Use {
   tasks: number;
 }
 
-/** Names a service which needs the image. Empty: none does. */
-export type NeedOf = (image: KeptImage) => { readonly service: string; readonly isPinned: boolean };
+/** The images that no registry has, of all releases that are listed. */
+export function* releaseImages(
+  view: ReadView,
+): Generator<{ readonly service: string; readonly image: string }> {
+  for (const { spec } of view.all('config')) {
+    for (const line of spec.labels[RELEASE_IMAGES_LABEL]?.split('\n') ?? []) {
+      const [service = '', image = ''] = line.split(' ');
+      yield { service, image };
+    }
+  }
+}
+
+/**
+ * Names a service which needs the image. Empty: none does.
+ * @param isScarce whether this is one of the two copies that the cluster keeps under that key
+ */
+export type NeedOf = (
+  image: KeptImage,
+  isScarce: (key: string) => boolean,
+) => { readonly service: string; readonly isPinned: boolean };
 
 /** Reads all tasks once, and then follows the commits. */
 export class ImageNeeds {
@@ -95,14 +113,9 @@ export class ImageNeeds {
 
   /** Services by the key of an image. */
   private ofReleases(): ReadonlyMap<string, string> {
-    const services = new Map<string, string>();
-    for (const { spec } of this.store.view.all('config')) {
-      for (const line of spec.labels[RELEASE_IMAGES_LABEL]?.split('\n') ?? []) {
-        const [service = '', image = ''] = line.split(' ');
-        services.set(keyOf(image), service);
-      }
-    }
-    return services;
+    return new Map(
+      Array.from(releaseImages(this.store.view), ({ service, image }) => [keyOf(image), service]),
+    );
   }
 
   private *needed(): Generator<readonly [image: Image, service: string]> {
@@ -133,12 +146,15 @@ function needsAmong(
       needs.set(keyOf(image), service);
     }
   }
-  return ({ id, names, origin }) => ({
+  return ({ id, names, origin }, isScarce) => ({
     isPinned: pins.has(id),
     service:
       [id, ...names.map(({ name }) => name.slice(name.indexOf('@') + 1))]
-        // The copies of other nodes may go, because a rollback asks the node that made the image.
-        .map((key) => needs.get(key) ?? (origin === 'made' ? ofReleases.get(key) : undefined))
+        .map((key) => {
+          // Two copies are enough for a release.
+          const isKept = ofReleases.has(key) && (origin === 'made' || isScarce(key));
+          return needs.get(key) ?? (isKept ? ofReleases.get(key) : undefined);
+        })
         .find((service) => service !== undefined) ?? '',
   });
 }

@@ -1,4 +1,4 @@
-// Relays a part of an image from the node that keeps it to a node whose task needs it. The manager writes the request into the
+// Relays a part of an image from the node that keeps it to a node that needs it. The manager writes the request into the
 // channel itself. So no byte of the caller reaches the API of the other node.
 import type { Id } from '../../shared/model/meta.ts';
 import type { ChannelMessage } from '../../shared/protocol/channels.ts';

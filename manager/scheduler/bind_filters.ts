@@ -4,7 +4,7 @@ import { followsCompose } from '../../shared/api/stack_labels.ts';
 import { type BoundPath, boundPaths } from '../../shared/container/bound_paths.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
-import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
+import { suitsTask } from '../../shared/model/placement/processor.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isSystemPath } from '../../shared/model/volumes/storage.ts';
 import { isSingle } from '../homes/claims.ts';
@@ -58,7 +58,7 @@ export function bindFilters(
   if (found === undefined || found.size === 0) {
     return found && [];
   }
-  const allowed = [...resources.nodes()].filter(({ node }) => placementAllows(demand.spec.placement, node));
+  const allowed = [...resources.nodes()].filter(({ node }) => suitsTask(demand.spec, node));
   const leadFor = (bound: BoundPath) =>
     leadOf({ view, service, allowed }, bound, found.get(bound.path) ?? new Map());
   const leads = own.map(leadFor);

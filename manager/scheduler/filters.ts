@@ -4,6 +4,7 @@ import { memoWith } from '../../shared/memo.ts';
 import { hasFeature } from '../../shared/model/features.ts';
 import type { Node, Platform } from '../../shared/model/node.ts';
 import { placementAllows, unmetConstraints } from '../../shared/model/placement/placement_allows.ts';
+import { canRun, processorName } from '../../shared/model/placement/processor.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
@@ -17,6 +18,7 @@ export interface Filter {
     | 'volume-driver'
     | 'constraints'
     | 'platform'
+    | 'processor'
     | 'host-port'
     | 'port-address'
     | 'devices'
@@ -72,6 +74,13 @@ export const FILTERS: readonly Filter[] = [
       return platform !== undefined && accepts(spec.placement?.platforms ?? [], platform);
     },
     explain: onNodes('unsupported platform'),
+  },
+  {
+    name: 'processor',
+    applies: ({ spec }) => spec.container.imagePin !== undefined,
+    admits: ({ spec }, { node }) => canRun(node, spec.container.imagePin),
+    explain: (count, { spec }) =>
+      `${onNodes('unsupported platform')(count)}: the image is for ${imageProcessor(spec)}`,
   },
   {
     name: 'host-port',
@@ -182,20 +191,13 @@ const accepts = memoWith(
   (one, other) => one.os === other.os && one.architecture === other.architecture,
 );
 
-/** Go's names by those of `uname -m`. */
-const ARCHITECTURE_NAMES: ReadonlyMap<string, string> = new Map([
-  ['x86_64', 'amd64'],
-  ['aarch64', 'arm64'],
-]);
-
 function platformMatches(wanted: Platform, actual: Platform): boolean {
   const sameOs = wanted.os === '' || wanted.os.toLowerCase() === actual.os.toLowerCase();
   const sameArchitecture =
-    wanted.architecture === '' || architecture(wanted.architecture) === architecture(actual.architecture);
+    wanted.architecture === '' || processorName(wanted.architecture) === processorName(actual.architecture);
   return sameOs && sameArchitecture;
 }
 
-function architecture(name: string): string {
-  const lower = name.toLowerCase();
-  return ARCHITECTURE_NAMES.get(lower) ?? lower;
+export function imageProcessor({ container }: TaskSpec): string {
+  return processorName(container.imagePin?.architecture ?? '');
 }

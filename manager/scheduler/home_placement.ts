@@ -3,6 +3,7 @@ import { DATA_GROUP_LABEL, followsCompose, listInLabel } from '../../shared/api/
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { placementAllows } from '../../shared/model/placement/placement_allows.ts';
+import { suitsTask } from '../../shared/model/placement/processor.ts';
 import {
   addResources,
   fitsBeside,
@@ -192,7 +193,7 @@ export class HomePlacement {
     const near = new Set(group.near);
     const wishes: readonly ((entry: NodeEntry) => boolean)[] = [
       (entry) => entry.penalty(this.demand, this.now) === 0,
-      ({ node }) => services.every(({ spec }) => placementAllows(spec.task.placement, node)),
+      ({ node }) => services.every(({ spec }) => suitsTask(spec.task, node)),
       ({ node }) => near.has(node.id),
       ...folders.map(
         (one) =>

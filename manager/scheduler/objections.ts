@@ -17,9 +17,10 @@ import {
   NO_RESOURCES,
   reservationsOf,
 } from '../../shared/model/placement/resource_math.ts';
+import { processorOf } from '../../shared/model/placement/processor.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
-import { type Filter, missingDrivers } from './filters.ts';
+import { type Filter, imageProcessor, missingDrivers } from './filters.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
 
@@ -42,6 +43,9 @@ const WORDS: Readonly<Record<Filter['name'], (demand: Demand, entry: NodeEntry) 
       ? ['has not reported its platform']
       : [`is ${own.os}/${own.architecture}, but the image is for ${accepted.join(', ')}`];
   },
+  processor: ({ spec }, { node }) => [
+    `is ${processorOf(node)}, but the image is for ${imageProcessor(spec)}`,
+  ],
   'host-port': ({ hostPorts }, entry) =>
     hostPorts
       .filter((port) => entry.isPortTaken(port))

@@ -9,6 +9,7 @@ import type { Service } from '../model/service.ts';
 import { isTerminal, type Task } from '../model/task.ts';
 import { taskSpecOf } from '../model/task_spec.ts';
 import type { DataCopy } from '../protocol/data.ts';
+import type { LoneImage } from '../protocol/images.ts';
 import { absence } from '../task_volumes.ts';
 import { shellWord } from '../text.ts';
 import type { ChannelView } from '../protocol/alerts.ts';
@@ -19,6 +20,7 @@ import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
+import { checkLoneImages } from './image_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import type { Release } from '../model/stack.ts';
@@ -44,6 +46,8 @@ export interface ClusterState {
   /** Absent under a leader of an earlier release. */
   readonly channels?: readonly ChannelView[] | undefined;
   readonly grants?: readonly Grant[];
+  /** Absent under a leader of an earlier release. */
+  readonly loneImages?: readonly LoneImage[] | undefined;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -59,6 +63,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkDomains(cluster.domains ?? NO_DOMAINS),
     ...checkMemory(cluster),
+    ...checkLoneImages(cluster.loneImages ?? []),
     ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now, cluster.copies),
     ...cluster.services.flatMap(checkTraefik),
     ...checkStacks(cluster.releases ?? []),

@@ -73,6 +73,9 @@ const FEATURES = [
   'wanted-names',
   // Rules of domains, trusted proxies, and the tokens of challenges. An entry node that lists it enforces them.
   'domain-rules',
+  // A node that lists it fetches the second copy of an image when the leader says so. A manager keeps which
+  // nodes run their own image for their processor.
+  'image-copies',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -13,6 +13,8 @@ export interface ImagePin {
   readonly nodeId: Id;
   /** When it got the name, epoch ms. 0 for a worker, because its word must not outrank a manager's. */
   readonly namedAt: number;
+  /** Nodes with another processor that made an image of this name for it. They run their own. Never empty. */
+  readonly ownImageNodeIds?: readonly Id[];
 }
 
 /** `made`: built, loaded, imported, committed or tagged on the node. `copied`: it came from another node. */

@@ -1,7 +1,7 @@
 // How many replicas a service should have. Its tasks cannot tell, because a replica in a crash loop has none between two tries.
 import { isStoppedByUser } from '../api/stack_labels.ts';
 import type { Node } from './node.ts';
-import { placementAllows } from './placement/placement_allows.ts';
+import { suitsTask } from './placement/processor.ts';
 import type { Service } from './service.ts';
 
 /** Jobs have no replicas. A paused node may keep a task of a global service, but gets none. */
@@ -14,9 +14,6 @@ export function wantedReplicas({ spec }: Service, nodes: Iterable<Node>): number
     return mode.kind === 'replicated' ? mode.replicas : 0;
   }
   return [...nodes].filter(
-    (node) =>
-      node.status.state === 'ready' &&
-      node.spec.availability === 'active' &&
-      placementAllows(task.placement, node),
+    (node) => node.status.state === 'ready' && node.spec.availability === 'active' && suitsTask(task, node),
   ).length;
 }

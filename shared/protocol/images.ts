@@ -1,5 +1,5 @@
 // Images that no registry has. The leader knows which node keeps which image, and any manager relays their parts. A node gets
-// only the images of its own tasks.
+// only the images of its own tasks, and the second copies that the leader gives it.
 import type { ImagePin, KeptImage } from '../model/image.ts';
 import type { Id } from '../model/meta.ts';
 import type { ChannelMessage } from './channels.ts';
@@ -26,6 +26,8 @@ export interface ImageVerdict {
   readonly isElsewhere: boolean;
   /** Such a node made it, so its disk policy keeps it. */
   readonly isMadeElsewhere: boolean;
+  /** A service needs it, and this is one of its last two copies. */
+  readonly isScarce: boolean;
 }
 
 export interface WantedImage {
@@ -66,6 +68,17 @@ export interface ImageClaims {
   readonly silentManager: string;
   /** Why services cannot have pins yet. Empty: they can. */
   readonly upgradeProblem: string;
+  /** Every manager knows a pin's `ownImageNodeIds`. */
+  readonly keepsOwnImages: boolean;
+}
+
+/** A needed image that no registry has and only one node has, in a cluster that could hold two. */
+export interface LoneImage {
+  readonly name: string;
+  readonly service: string;
+  readonly hostname: string;
+  /** Why it has no second copy. Empty while that is on its way. */
+  readonly obstacle: string;
 }
 
 /** Served by the leader, from memory. */
@@ -74,8 +87,10 @@ export interface ImageCatalogService {
   review(request: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]>;
   /** @throws SkeinError `image-not-yours` */
   locate(request: WantedImage, context: CallContext): Promise<ImageLocation>;
-  /** @param request a full name with a tag */
+  /** @param request a full name with a tag, or an id */
   find(request: { readonly name: string }, context: CallContext): Promise<ImageClaims>;
+  /** Images that services run come before those of rollbacks. */
+  listLone(request: Record<string, never>, context: CallContext): Promise<readonly LoneImage[]>;
 }
 
 export interface FetchImageRequest {

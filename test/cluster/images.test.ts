@@ -109,14 +109,18 @@ describe('an image that a manager built', () => {
     await runs('app', versions.first);
   });
 
-  test('cannot lose its last copy without force', async () => {
-    for (const host of ['h2', 'h3', 'h4'] as const) {
+  test('cannot lose its last two copies without force, and gets a new second one', async () => {
+    for (const host of ['h3', 'h4'] as const) {
       await eventually(`${host} removes its copy`, WAIT_MS, () => skein(host, `image rm ${versions.second}`));
     }
     await skein('h1', 'image prune --force');
     const { stderr } = await skein('h1', `image rm ${versions.second}`, true);
-    expect(stderr).toContain('the last copy of an image that service app runs or could roll back to');
+    expect(stderr).toContain('the last copy but one of an image that service app runs or could roll back to');
     await skein('h1', `image rm --force ${versions.second}`);
+    await eventually('a new second copy', WAIT_MS, async () => {
+      const holders = await Promise.all(cluster.hosts.map((host) => has(host, versions.second)));
+      return holders.filter(Boolean).length === 2;
+    });
     await cluster.remove('app');
   });
 });

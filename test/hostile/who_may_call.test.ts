@@ -119,7 +119,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   FigureReports: { Report: NODES },
   Figures: { Read: MANAGERS },
   History: { List: MANAGERS, Read: MANAGERS },
-  ImageCatalog: { Report: NODES, Review: NODES, Locate: NODES, Find: MANAGERS },
+  ImageCatalog: { Report: NODES, Review: NODES, Locate: NODES, Find: MANAGERS, ListLone: MANAGERS },
   ImageRelay: { Fetch: NODES },
   Logs: { Subscribe: MANAGERS, Listen: NODES, Publish: NODES },
   Manager: { GetState: MANAGERS },

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
 import { ImageCatalog } from '../../manager/images/catalog.ts';
+import { CopyKeeper } from '../../manager/images/copy_keeper.ts';
 import { type Clock, systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { ContainerSpec } from '../../shared/model/container.ts';
@@ -89,6 +90,7 @@ export class Scene {
         review: (request) => catalog.review(request, callOf(id)),
         locate: (request) => catalog.locate(request, callOf(id)),
         find: (request) => catalog.find(request),
+        listLone: () => catalog.listLone(),
       }),
       relay: () => ({ fetch: (request) => this.fetch(request, id) }),
     });
@@ -119,6 +121,23 @@ export class Scene {
     };
     const pin = (image: string) => images.pinner.pin(specOf({ image }), { signal });
     return { ...dependencies, ...images, make, prepare, pin, report, disconnect };
+  }
+
+  /** Lets the leader make second copies, until the test ends. */
+  async keepCopies(nodes: readonly Awaited<ReturnType<Scene['node']>>[]): Promise<void> {
+    const keeper = new CopyKeeper({
+      store: this.state,
+      clock: systemClock,
+      log: silentLogger,
+      catalog: this.catalog,
+      order: async (nodeId, wanted) => {
+        const target = nodes.find(({ selfId }) => selfId() === nodeId);
+        await target?.keepCopy(wanted, signal);
+        await target?.report();
+      },
+    });
+    await keeper.start();
+    onTestFinished(() => keeper.stop());
   }
 
   private async *fetch(request: FetchImageRequest, caller: string) {

@@ -101,6 +101,47 @@ describe('a node that fetches', () => {
   });
 });
 
+describe('a second copy', () => {
+  it('passes over a full disk, outlives prune and rmi, and serves a task when the maker is gone', async () => {
+    const { scene, m1, w1, w2, image, spec } = await threeNodes();
+    w1.store.freePercent = async () => 4;
+    w2.store.freePercent = async () => 50;
+    await m1.prepare(spec);
+    await scene.keepCopies([m1, w1, w2]);
+    await expect
+      .poll(() => [...scene.catalog.holdersOf(image.id).keys()], { timeout: 20_000 })
+      .toEqual(['m1', 'w2']);
+    for (const holder of [m1, w2]) {
+      await expect(holder.guard.remove('app:1', GENTLY)).rejects.toThrow('the last copy but one');
+      expect((await holder.guard.prune(() => true)).deleted).toEqual([]);
+    }
+    await scene.state.update((tx) => tx.remove('node', 'm1'));
+    expect((await w1.prepare(spec)).id).toBe(image.id);
+    await scene.state.update((tx) => ['s0', 's1'].map((id) => tx.remove('service', id)));
+    expect((await w2.guard.prune(() => true)).deleted).toContain(image.id);
+  });
+
+  it('may be removed if two others stay', async () => {
+    const { w1, w2, image, spec } = await threeNodes();
+    await w1.prepare(spec);
+    await w2.prepare(spec);
+    expect((await w1.guard.remove('app:1', GENTLY)).deleted).toContain(image.id);
+  });
+
+  it("of a deploy's build gives the name its meaning without the maker, and goes when nothing needs it", async () => {
+    const { scene, m1 } = await threeNodes();
+    const m2 = await scene.node('m2');
+    const name = 'shop-web:build-0123456789ab';
+    const { id } = await m1.make(name);
+    await m2.prepare((await m1.pin(name)).spec);
+    await scene.state.update((tx) => [tx.remove('node', 'm1'), tx.remove('service', 's0')]);
+    expect((await m2.pin(name)).spec.task.container.imagePin?.id).toBe(id);
+    scene.now += HOUR_MS;
+    await new DiskKeeper(m2, { removes: 'replaceable', unusedMaxMs: HOUR_MS, freeMinPercent: 0 }).pass();
+    expect(m2.store.list()).toEqual([]);
+  });
+});
+
 describe('a pin', () => {
   it('protects its image also after a push, because its service asks no registry', async () => {
     const { m1, spec } = await threeNodes();

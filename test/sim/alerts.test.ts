@@ -39,6 +39,7 @@ async function scene(seed: number, managers: number, workers: number) {
       letters.push(...(letter === undefined ? [] : [letter]));
       await clock.sleep(ANSWER_MS, signal);
     },
+    loneImages: async () => [],
     askFacts: async () => soundFacts(clock.now()),
     memory: { read: async () => files.get(nodeId), write: async (outage) => void files.set(nodeId, outage) },
   });

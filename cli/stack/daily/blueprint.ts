@@ -1,5 +1,6 @@
 // Finds the service that a one-off command copies. As in Compose, that is the one in the compose file. Away from the
 // project's folder it is the one that is deployed.
+import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import { shortName } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
@@ -9,7 +10,6 @@ import { ComposeError } from '../compose/errors.ts';
 import { type COMPOSE_FLAGS, loadOptions } from '../compose/flags.ts';
 import { loadProject } from '../compose/load.ts';
 import { goalOf } from '../deploy.ts';
-import { isBuiltImage } from '../images.ts';
 import { type ClusterState, mountsOf, serviceName, volumeLabels, type WantedStack } from '../model.ts';
 import { withLasting } from '../plan/lasting.ts';
 import { namedServices } from '../plan/plan.ts';

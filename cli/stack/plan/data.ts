@@ -1,9 +1,9 @@
 // Says where the data of a stack is or will be, and warns where a deploy parts a service from its data. Pure.
+import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import { replicaVolume, shortName } from '../../../shared/api/stack_names.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
-import { isBuiltImage } from '../images.ts';
 import { dataMounts, groupBy, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
 import { imageText } from './difference.ts';
 import type { Change } from './order.ts';

@@ -1,10 +1,11 @@
 // Finds the old releases of a stack, with the secrets, configs and images that only they need. Pure.
+import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { isGood } from '../../../shared/api/stack_history.ts';
 import { SERVICE_KEY_LABEL } from '../../../shared/api/stack_labels.ts';
 import { shortName } from '../../../shared/api/stack_names.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import { imagePath } from '../../image/reference.ts';
-import { builtName, isBuiltImage, ownImages } from '../images.ts';
+import { builtName, ownImages } from '../images.ts';
 import { type ClusterState, DATA_KINDS, DIGEST_LABEL, dataNames, STACK_LABEL } from '../model.ts';
 import { releasesAmong, specsOf } from '../releases.ts';
 

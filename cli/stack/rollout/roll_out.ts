@@ -8,6 +8,7 @@ import { tellAddresses } from '../../domain/addresses.ts';
 import { CliError, UsageError } from '../../errors.ts';
 import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { widthOf } from '../../format/cells.ts';
+import { awaitSecondCopies } from '../../image/second_copies.ts';
 import { readTyped } from '../../typed_line.ts';
 import { type ClusterState, dependenciesOf, isJob, type Labels, SILENT, type WantedStack } from '../model.ts';
 import { originWarnings } from '../origin.ts';
@@ -194,6 +195,13 @@ async function attend(
 ): Promise<void> {
   const outcome = await followRollout(context, plan.stack, OperationID, flags.detach);
   checkOutcome(outcome, ways);
+  if (!flags.detach) {
+    await awaitSecondCopies(
+      context,
+      plan.steps.map(({ spec }) => spec.Name),
+      flags.quiet,
+    );
+  }
   const title = `Release ${Release} of ${plan.stack}`;
   if (outcome.state === 'canary') {
     await report(context, plan, `${title} waits at a canary.`);

@@ -232,6 +232,8 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'GET /distribution/*': deploy('route'),
   'POST /auth': deploy('route'),
   'GET /skein/images/makers': view('cluster'),
+  'GET /skein/images/lone': view('cluster'),
+  'POST /skein/images/:id/copy': ADMIN,
   'GET /skein/images/volumes': deploy('cluster'),
   'GET /skein/images/shipped': deploy(find.shippedArchive),
   'GET /skein/images/:id/parts/:part': ADMIN,

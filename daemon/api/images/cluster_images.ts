@@ -1,12 +1,14 @@
 // /skein/images: skein's own calls about the images of the whole cluster. Managers reach them on any node through a channel.
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
+import type { LoneImageJson } from '../../../shared/api/lone_images.ts';
 import { ARCHIVE_ROOT, carrierName } from '../../../shared/api/shipped_files.ts';
 import { newId } from '../../../shared/ids.ts';
+import { isImageId } from '../../../shared/image_reference.ts';
 import { listOfFiles, statesBelow } from '../../../worker/volume/shipped/file_states.ts';
 import { pruneTest } from './image_filter.ts';
 import { writeRemoved } from './json/image.ts';
-import { callContext, parameter, Query } from '../request.ts';
+import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { filterContext, type ImageBackend, mustFind } from './images.ts';
@@ -14,17 +16,36 @@ import { registryAuth } from './registry_auth.ts';
 
 export function clusterImageRoutes(
   app: FastifyInstance,
-  { images, clusterImages }: ImageBackend,
+  { images, clusterImages, node }: ImageBackend,
   { log, random }: RouteTools,
 ): void {
   app.get('/skein/images/makers', async (request, reply) => {
-    const { claims } = await clusterImages.pinner.claims(
-      new Query(request).string('name'),
-      callContext(reply).signal,
-    );
+    const name = new Query(request).string('name');
+    const context = callContext(reply);
+    const { claims } = isImageId(name)
+      ? await node.imageCatalog().find({ name }, context)
+      : await clusterImages.pinner.claims(name, context.signal);
     return claims
       .filter(({ isPulled }) => !isPulled)
       .map(({ pin, isManager }) => ({ NodeID: pin.nodeId, Manager: isManager, ImageID: pin.id }));
+  });
+
+  app.get('/skein/images/lone', async (_request, reply) => {
+    const lone = await node.imageCatalog().listLone({}, callContext(reply));
+    return lone.map(
+      ({ name, service, hostname, obstacle }): LoneImageJson => ({
+        Image: name,
+        Service: service,
+        Node: hostname,
+        Obstacle: obstacle,
+      }),
+    );
+  });
+
+  app.post('/skein/images/:id/copy', async (request, reply) => {
+    const wanted = { name: body(request, 'ImageCopy').string('Name'), pinnedId: parameter(request, 'id') };
+    await clusterImages.keepCopy(wanted, callContext(reply).signal);
+    return {};
   });
 
   app.get('/skein/images/:id/parts/:part', async (request, reply) => {

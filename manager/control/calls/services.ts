@@ -37,6 +37,7 @@ import { completeOneOff } from './one_offs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
 import { checkHomes } from '../checks/homes.ts';
+import { judgeProcessors } from '../checks/processors.ts';
 import { checkDomains } from '../checks/domains.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
 import { serviceChecks } from '../checks/service_values.ts';
@@ -224,7 +225,10 @@ function decideCreation(
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
   checkHomes({ view, now }, undefined, service);
-  return { service: afterRequest(undefined, service, now), warnings };
+  return {
+    service: afterRequest(undefined, service, now),
+    warnings: [...warnings, ...judgeProcessors(view, undefined, service)],
+  };
 }
 
 function decideUpdate(view: ReadView, request: UpdateRequest, now: number): ServiceResult {
@@ -259,7 +263,7 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   );
   return {
     service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
-    warnings: [...warnings, ...stopWarnings(changed)],
+    warnings: [...warnings, ...judgeProcessors(view, service, changed), ...stopWarnings(changed)],
   };
 }
 

@@ -3,6 +3,7 @@
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { immobility } from '../../../shared/model/move.ts';
+import { canRun, processorOf } from '../../../shared/model/placement/processor.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
@@ -92,7 +93,16 @@ export function targetProblem(view: ReadView, { names, tasks }: Cargo, to: Site)
   if (taken !== undefined) {
     return `${to.hostname} has a volume ${taken} that is a home or in use: see \`skein volume ls --cluster\``;
   }
-  return constraintProblem(view, tasks, to) ?? nodeProblem(view, to);
+  return constraintProblem(view, tasks, to) ?? processorProblem(view, tasks, to) ?? nodeProblem(view, to);
+}
+
+function processorProblem(view: ReadView, tasks: readonly Task[], to: Site): string | undefined {
+  const node = view.get('node', to.nodeId);
+  const unfit = node && tasks.find((task) => !canRun(node, containerSpecOf(task).imagePin));
+  return (
+    unfit &&
+    `${to.hostname} is ${processorOf(node)}, and cannot run the image of ${unfit.serviceName}: choose another node, or make the image there too and update the service`
+  );
 }
 
 /** Names the constraints that keep these tasks from a new home, and how to remove them. */

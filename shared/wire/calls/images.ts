@@ -7,6 +7,7 @@ import {
   type ImageLocation,
   type ImageVerdict,
   type KeptImages,
+  type LoneImage,
   MAX_KEPT_ENTRIES,
   MAX_KEPT_NAME,
   type WantedImage,
@@ -84,12 +85,13 @@ export const imageVerdicts = bytesCodec(
   messages.message('ImageVerdicts'),
   (verdicts: readonly ImageVerdict[]) => ({ verdicts }),
   ({ verdicts }): readonly ImageVerdict[] =>
-    verdicts.map(({ id, service, isPinned, isElsewhere, isMadeElsewhere }) => ({
+    verdicts.map(({ id, service, isPinned, isElsewhere, isMadeElsewhere, isScarce }) => ({
       id,
       service,
       isPinned,
       isElsewhere,
       isMadeElsewhere,
+      isScarce,
     })),
 );
 
@@ -117,7 +119,7 @@ export const imageClaims = bytesCodec(
     ...found,
     claims: found.claims.map((claim) => ({ ...claim, pin: encodeImagePin(claim.pin) })),
   }),
-  ({ claims, silentManager, upgradeProblem }): ImageClaims => ({
+  ({ claims, silentManager, upgradeProblem, keepsOwnImages }): ImageClaims => ({
     claims: claims.map(({ pin, hostname, isManager, isPulled }) => ({
       pin: decodeImagePin(required(pin, 'ImageClaim.pin')),
       hostname,
@@ -126,7 +128,15 @@ export const imageClaims = bytesCodec(
     })),
     silentManager,
     upgradeProblem,
+    keepsOwnImages,
   }),
+);
+
+export const loneImages = bytesCodec(
+  messages.message('LoneImages'),
+  (images: readonly LoneImage[]) => ({ images }),
+  ({ images }): readonly LoneImage[] =>
+    images.map(({ name, service, hostname, obstacle }) => ({ name, service, hostname, obstacle })),
 );
 
 export const fetchImageRequest = bytesCodec(

@@ -111,6 +111,8 @@ import type { KeptImages as _skein_v1_KeptImages, KeptImages__Output as _skein_v
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from './skein/v1/LogRetention.ts';
+import type { LoneImage as _skein_v1_LoneImage, LoneImage__Output as _skein_v1_LoneImage__Output } from './skein/v1/LoneImage.ts';
+import type { LoneImages as _skein_v1_LoneImages, LoneImages__Output as _skein_v1_LoneImages__Output } from './skein/v1/LoneImages.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
 import type { MadeBackup as _skein_v1_MadeBackup, MadeBackup__Output as _skein_v1_MadeBackup__Output } from './skein/v1/MadeBackup.ts';
 import type { ManagerPeer as _skein_v1_ManagerPeer, ManagerPeer__Output as _skein_v1_ManagerPeer__Output } from './skein/v1/ManagerPeer.ts';
@@ -355,6 +357,8 @@ export interface ProtoGrpcType {
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LogRetention: MessageTypeDefinition<_skein_v1_LogRetention, _skein_v1_LogRetention__Output>
+      LoneImage: MessageTypeDefinition<_skein_v1_LoneImage, _skein_v1_LoneImage__Output>
+      LoneImages: MessageTypeDefinition<_skein_v1_LoneImages, _skein_v1_LoneImages__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>
       MadeBackup: MessageTypeDefinition<_skein_v1_MadeBackup, _skein_v1_MadeBackup__Output>
       ManagerPeer: MessageTypeDefinition<_skein_v1_ManagerPeer, _skein_v1_ManagerPeer__Output>

@@ -2,7 +2,7 @@
 import type { ImageCatalogService, ImageRelayService } from '../../protocol/images.ts';
 import type { MethodTable } from '../../rpc/method.ts';
 import { channelMessage } from '../calls/channels.ts';
-import { emptyResponse } from '../calls/empty.ts';
+import { emptyRequest, emptyResponse } from '../calls/empty.ts';
 import {
   fetchImageRequest,
   findImageRequest,
@@ -10,6 +10,7 @@ import {
   imageLocation,
   imageVerdicts,
   keptImages,
+  loneImages,
   wantedImage,
 } from '../calls/images.ts';
 import { streamMethods, unaryMethods } from './build.ts';
@@ -18,16 +19,14 @@ import { streamMethods, unaryMethods } from './build.ts';
 const TIMEOUT_MS = 20_000;
 
 const ofNodes = unaryMethods('ImageCatalog', ['worker', 'manager'], TIMEOUT_MS);
+const ofManagers = unaryMethods('ImageCatalog', ['manager', 'local'], TIMEOUT_MS);
 
 export const imageCatalogMethods: MethodTable<ImageCatalogService> = {
   report: ofNodes.unary('Report', keptImages, emptyResponse),
   review: ofNodes.read('Review', keptImages, imageVerdicts),
   locate: ofNodes.read('Locate', wantedImage, imageLocation),
-  find: unaryMethods('ImageCatalog', ['manager', 'local'], TIMEOUT_MS).read(
-    'Find',
-    findImageRequest,
-    imageClaims,
-  ),
+  find: ofManagers.read('Find', findImageRequest, imageClaims),
+  listLone: ofManagers.read('ListLone', emptyRequest, loneImages),
 };
 
 export const imageRelayMethods: MethodTable<ImageRelayService> = {

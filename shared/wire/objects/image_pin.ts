@@ -4,8 +4,12 @@ import { decodeTime, encodeTime } from '../fields.ts';
 import type { ImagePin__Output } from '../generated/skein/v1/ImagePin.ts';
 import type { Encoded } from '../schema.ts';
 
-export function encodeImagePin({ namedAt, ...pin }: ImagePin): Encoded<ImagePin__Output> {
-  return { ...pin, namedAtUs: encodeTime(namedAt) };
+export function encodeImagePin({
+  namedAt,
+  ownImageNodeIds = [],
+  ...pin
+}: ImagePin): Encoded<ImagePin__Output> {
+  return { ...pin, ownImageNodeIds, namedAtUs: encodeTime(namedAt) };
 }
 
 export function decodeImagePin({
@@ -14,6 +18,14 @@ export function decodeImagePin({
   architecture,
   nodeId,
   namedAtUs,
+  ownImageNodeIds,
 }: ImagePin__Output): ImagePin {
-  return { id, likeness, architecture, nodeId, namedAt: decodeTime(namedAtUs, 'ImagePin.named_at_us') };
+  return {
+    id,
+    likeness,
+    architecture,
+    nodeId,
+    namedAt: decodeTime(namedAtUs, 'ImagePin.named_at_us'),
+    ...(ownImageNodeIds.length > 0 && { ownImageNodeIds }),
+  };
 }

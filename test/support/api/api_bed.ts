@@ -131,6 +131,10 @@ export class SimulatedNode implements NodeBackend {
     throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }
 
+  imageCatalog(): never {
+    throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
+  }
+
   overview(): OverviewService {
     throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }

@@ -130,8 +130,15 @@ export const containerSpec: Arbitrary<ContainerSpec> = record<ContainerSpec>(
     privileges,
     registryAuth: text,
     imagePin: fc.record(
-      { id: text, likeness: text, architecture: text, nodeId: text, namedAt: fc.nat() },
-      { noNullPrototype: true },
+      {
+        id: text,
+        likeness: text,
+        architecture: text,
+        nodeId: text,
+        namedAt: fc.nat(),
+        ownImageNodeIds: fc.array(text, { minLength: 1, maxLength: 2 }),
+      },
+      { noNullPrototype: true, requiredKeys: ['id', 'likeness', 'architecture', 'nodeId', 'namedAt'] },
     ),
   },
   [

@@ -12,7 +12,9 @@ export function loneImages(store: LocalImageStore): ClusterImages {
       random: seededRandom(1),
       log: silentLogger,
       store,
-      ownManager: () => ({ find: async () => ({ claims: [], silentManager: '', upgradeProblem: '' }) }),
+      ownManager: () => ({
+        find: async () => ({ claims: [], silentManager: '', upgradeProblem: '', keepsOwnImages: true }),
+      }),
       selfId: () => 'self',
       isInCluster: () => false,
     },

@@ -27,6 +27,7 @@ export interface ClusterImages {
   readonly pinner: Pinner;
   readonly guard: RemovalGuard;
   readonly forAgent: AgentImages;
+  readonly keepCopy: TaskImages['keepCopy'];
 }
 
 export function createClusterImages(
@@ -42,6 +43,7 @@ export function createClusterImages(
     leader,
     pinner: new Pinner(dependencies, options),
     guard: new RemovalGuard({ ...dependencies, leader }),
+    keepCopy: (wanted, signal) => tasks.keepCopy(wanted, signal),
     forAgent: {
       ensure: (name, wanted) => tasks.ensure(name, wanted),
       hold: (id, holder) => store.hold(id, holder),

@@ -1,5 +1,6 @@
 // Removes unused images when they are old, or when the disk runs short. It keeps what services need, and by default what
 // cannot come back. While the leader cannot be asked, it removes nothing.
+import { isDeployedName } from '../../../shared/api/deployed_images.ts';
 import { PassLoop } from '../../../shared/async/pass_loop.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
@@ -16,7 +17,7 @@ const UNUSED_MIN_MS = 10 * 60_000;
 const STEPS_MAX = 20;
 
 export interface DiskPolicy {
-  /** `replaceable`: images from registries, and copies whose original is on a node that is up. */
+  /** `replaceable`: images from registries, copies whose original is on a node that is up, and copies of what a deploy made. */
   readonly removes: 'off' | 'replaceable' | 'all';
   /** Infinite: age is no reason. */
   readonly unusedMaxMs: number;
@@ -92,8 +93,8 @@ export class DiskKeeper implements Startable {
       .unused()
       .filter(({ id, origin }) => (removesAll || origin !== 'made') && this.isUnusedFor(id, unusedMs));
     const verdicts = await leader.review(images, this.stopping.signal);
-    const mayGo = ({ origin }: KeptImage, verdict: ImageVerdict | undefined): boolean =>
-      !verdict?.service && (removesAll || origin === 'pulled' || verdict?.isMadeElsewhere === true);
+    const mayGo = (image: KeptImage, verdict: ImageVerdict | undefined): boolean =>
+      !verdict?.service && (removesAll || isReplaceable(image, verdict));
     return images.filter((image) => mayGo(image, verdicts.get(image.id)));
   }
 
@@ -108,4 +109,11 @@ export class DiskKeeper implements Startable {
       log.info({ reason, images: deleted.length, names: untagged, reclaimedBytes }, 'removed unused images');
     }
   }
+}
+
+/** A deploy removes the images of old releases only where it made them. So their copies have no original any more. */
+function isReplaceable({ origin, names }: KeptImage, verdict: ImageVerdict | undefined): boolean {
+  const isOfDeploy =
+    origin === 'copied' && names.length > 0 && names.every(({ name }) => isDeployedName(name));
+  return origin === 'pulled' || verdict?.isMadeElsewhere === true || isOfDeploy;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ImageClaim } from '../../../shared/protocol/images.ts';
 import { containerSpec, serviceSpec, taskSpec } from '../../../test/support/objects.ts';
-import { asksAnew, choosePin } from './pin_choice.ts';
+import { asksAnew, choosePin, withOwnImages } from './pin_choice.ts';
 
 /** `m1 a 5`: manager m1 gave the name to image a at time 5. Images with the same first letter are alike. */
 function claim(text: string): ImageClaim {
@@ -47,4 +47,15 @@ describe('an update looks at the name again', () => {
   ] as const)('%s', (_title, stored, change, expected) => {
     expect(asksAnew(stored, serviceSpec(change))).toBe(expected);
   });
+});
+
+it('a pin lists the nodes that made its name for another processor, once every manager knows the list', () => {
+  const forArm = (one: ImageClaim): ImageClaim => ({ ...one, pin: { ...one.pin, architecture: 'arm64' } });
+  const claims = [claim('m1 a 1'), claim('w1 b'), forArm(claim('w2 c')), forArm(claim('w3 d 0 pulled'))];
+  const found = { claims, silentManager: '', upgradeProblem: '', keepsOwnImages: true };
+  const { pin } = claim('m1 a 1');
+  const listed = withOwnImages(pin, found);
+  expect(listed.ownImageNodeIds).toEqual(['w2']);
+  expect(withOwnImages(listed, { ...found, claims: [] })).toEqual(listed);
+  expect(withOwnImages(pin, { ...found, keepsOwnImages: false })).toEqual(pin);
 });

@@ -1,9 +1,13 @@
 // Decides which image a name means for a service, and which updates ask anew. Managers are trusted. A worker's word counts only
 // for a name that nobody else has. Pure.
 import type { ImagePin } from '../../../shared/model/image.ts';
+import { processorName } from '../../../shared/model/placement/processor.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import type { ImageClaim, ImageClaims } from '../../../shared/protocol/images.ts';
+
+/** Every task of the service stores the list. */
+const OWN_IMAGES_MAX = 100;
 
 export type PinChoice =
   | { readonly kind: 'keep' }
@@ -14,7 +18,10 @@ export type PinChoice =
   | { readonly kind: 'refuse'; readonly claim: ImageClaim; readonly reason: string };
 
 /** @param current the pin that the service has for this name */
-export function choosePin({ claims, silentManager }: ImageClaims, current: ImagePin | undefined): PinChoice {
+export function choosePin(
+  { claims, silentManager }: Pick<ImageClaims, 'claims' | 'silentManager'>,
+  current: ImagePin | undefined,
+): PinChoice {
   const [newest] = claims
     .filter(({ isManager }) => isManager)
     .sort((one, other) => other.pin.namedAt - one.pin.namedAt);
@@ -46,6 +53,19 @@ function ofManager(claim: ImageClaim, current: ImagePin | undefined): PinChoice 
     return { kind: 'keep' };
   }
   return claim.isPulled ? { kind: 'unpin' } : { kind: 'take', claim };
+}
+
+/** Adds the nodes that made the name for another processor. Those that the pin has stay, because they may only be down. */
+export function withOwnImages(pin: ImagePin, { claims, keepsOwnImages }: ImageClaims): ImagePin {
+  const isForOther = ({ architecture }: ImagePin) =>
+    architecture !== '' &&
+    pin.architecture !== '' &&
+    processorName(architecture) !== processorName(pin.architecture);
+  const makers = claims
+    .filter((claim) => !claim.isPulled && isForOther(claim.pin))
+    .map((claim) => claim.pin.nodeId);
+  const ownImageNodeIds = [...new Set([...(pin.ownImageNodeIds ?? []), ...makers])].slice(0, OWN_IMAGES_MAX);
+  return keepsOwnImages && ownImageNodeIds.length > 0 ? { ...pin, ownImageNodeIds } : pin;
 }
 
 /**

@@ -11,7 +11,7 @@ import type { LocalImageStore } from '../local_store.ts';
 import { parseRegistryAuth } from '../registry_auth.ts';
 import { tagOf } from './inventory.ts';
 import { isEarlierLeader, ownCall } from './leader_link.ts';
-import { asksAnew, choosePin } from './pin_choice.ts';
+import { asksAnew, choosePin, withOwnImages } from './pin_choice.ts';
 
 export interface PinnerDependencies {
   readonly store: Pick<LocalImageStore, 'inventory' | 'resolve'>;
@@ -73,7 +73,7 @@ export class Pinner {
   /** What the nodes have under this name. */
   async claims(image: string, signal: AbortSignal): Promise<ImageClaims> {
     const { ownManager, store, selfId } = this.dependencies;
-    const none = { claims: [], silentManager: '', upgradeProblem: '' };
+    const none = { claims: [], silentManager: '', upgradeProblem: '', keepsOwnImages: false };
     const name = tagOf(image);
     if (name === undefined) {
       return none;
@@ -90,8 +90,9 @@ export class Pinner {
         };
       });
     // This node's last report may still be on its way.
-    const claims = found.claims.filter(({ pin }) => pin.nodeId !== selfId());
     const own = store.inventory.tagged(name);
+    const ownCopyId = own?.origin === 'copied' ? own.image.id : undefined;
+    const claims = found.claims.filter(({ pin }) => pin.nodeId !== selfId() || pin.id === ownCopyId);
     if (own !== undefined && own.origin !== 'copied') {
       const pin = pinOf(own.image, selfId(), own.namedAt);
       claims.unshift({ pin, hostname: 'this node', isManager: true, isPulled: own.origin === 'pulled' });
@@ -116,8 +117,18 @@ export class Pinner {
     current: ImagePin | undefined,
     signal: AbortSignal,
   ): Promise<Outcome> {
+    const found = await this.claims(spec.image, signal);
+    const outcome = await this.chooseAmong(found, spec, current, signal);
+    return { ...outcome, pin: outcome.pin && withOwnImages(outcome.pin, found) };
+  }
+
+  private async chooseAmong(
+    found: ImageClaims,
+    spec: ContainerSpec,
+    current: ImagePin | undefined,
+    signal: AbortSignal,
+  ): Promise<Outcome> {
     const { image } = spec;
-    const found = await this.claims(image, signal);
     const choice = choosePin(found, current);
     if (choice.kind === 'keep' || choice.kind === 'unpin') {
       return { pin: choice.kind === 'keep' ? current : undefined };

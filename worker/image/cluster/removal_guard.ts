@@ -30,18 +30,18 @@ export class RemovalGuard {
     this.dependencies = dependencies;
   }
 
-  /** @throws SkeinError `image-in-use` also for the last copy that a service needs, unless it is forced */
+  /** @throws SkeinError `image-in-use` also for the last two copies that a service needs, unless it is forced */
   async remove(reference: string, options: RemovalOptions) {
     const { store } = this.dependencies;
     const lost = options.force ? undefined : store.inventory.lostBy(reference, options);
     if (lost !== undefined) {
       const verdicts = await this.reviewIfPossible([lost]);
       const verdict = verdicts?.get(lost.id);
-      if (isIrreplaceable(lost, verdicts) && verdict?.isElsewhere !== true) {
+      if (isIrreplaceable(lost, verdicts) && (verdict?.isElsewhere !== true || verdict.isScarce)) {
         const why =
           verdict === undefined
             ? 'the leader cannot be asked whether it is the last copy that a service needs'
-            : `it is the last copy of an image that service ${verdict.service} runs or could roll back to`;
+            : `it is the ${verdict.isElsewhere ? 'last copy but one' : 'last copy'} of an image that service ${verdict.service} runs or could roll back to`;
         throw imageInUse(`unable to delete ${reference} (must be forced) - ${why}`);
       }
     }

@@ -3,7 +3,7 @@
 import { bytesText } from '../../../shared/formats/amount_text.ts';
 import { SharedWork } from '../../../shared/async/shared_work.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { parseNameIfValid } from '../../../shared/image_reference.ts';
+import { isImageId, parseNameIfValid } from '../../../shared/image_reference.ts';
 import type { ImagePin } from '../../../shared/model/image.ts';
 import type { WantedImage } from '../../../shared/protocol/images.ts';
 import type { EnsureOptions, LocalImage } from '../api.ts';
@@ -15,9 +15,11 @@ import { tagOf } from './inventory.ts';
 /** Each report of progress is a write of the managers. Small images arrive before the first one. */
 const FIRST_PROGRESS_MS = 300;
 const PROGRESS_GAP_MS = 1_500;
+/** With less free space, a node takes no image that none of its tasks needs. */
+const COPY_FREE_MIN_PERCENT = 5;
 
 export interface TaskImagesDependencies extends Omit<FetcherDependencies, 'copier'> {
-  readonly store: Pick<LocalImageStore, 'find' | 'pull' | 'inventory' | 'copier'>;
+  readonly store: Pick<LocalImageStore, 'find' | 'pull' | 'inventory' | 'copier' | 'freePercent'>;
 }
 
 export class TaskImages {
@@ -34,6 +36,21 @@ export class TaskImages {
   /** @throws SkeinError `image-not-found`, `image-not-copied`, `disk-full`, and those of registries */
   ensure(name: string, options: EnsureOptions): Promise<LocalImage> {
     return options.pin === undefined ? this.byName(name, options) : this.byPin(name, options.pin, options);
+  }
+
+  /** Fetches an image for the cluster. @throws SkeinError `image-not-found`, `image-not-copied`, `disk-full` */
+  async keepCopy(wanted: WantedImage, signal: AbortSignal): Promise<void> {
+    const { store } = this.dependencies;
+    if (store.find(wanted.pinnedId) !== undefined) {
+      return this.tagCopy(wanted.pinnedId, wanted.name);
+    }
+    if ((await store.freePercent()) < COPY_FREE_MIN_PERCENT) {
+      const message = `less than ${COPY_FREE_MIN_PERCENT}% of its disk is free`;
+      throw new SkeinError('exhausted', 'disk-full', message);
+    }
+    if ((await this.fetch(wanted, { signal })) === undefined) {
+      throw new SkeinError('not-found', 'image-not-found', 'no node that is up sends the image');
+    }
   }
 
   private async byPin(name: string, pin: ImagePin, options: EnsureOptions): Promise<LocalImage> {
@@ -122,17 +139,23 @@ export class TaskImages {
       signal,
       onProgress,
     }).run();
-    const tag = tagOf(wanted.name);
     if (image !== undefined && last !== undefined) {
       log.info(
         { image: wanted.name, from: last.hostname, bytes: last.totalBytes },
         'copied an image from another node',
       );
     }
-    if (image !== undefined && tag !== undefined) {
-      await store.copier.tag(image.id, tag);
+    if (image !== undefined) {
+      await this.tagCopy(image.id, wanted.name);
     }
     return image;
+  }
+
+  private async tagCopy(id: string, name: string): Promise<void> {
+    const tag = isImageId(name) ? undefined : tagOf(name);
+    if (tag !== undefined) {
+      await this.dependencies.store.copier.tag(id, tag);
+    }
   }
 
   private tellTransfer(key: string): void {

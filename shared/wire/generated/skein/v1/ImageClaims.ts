@@ -6,10 +6,12 @@ export interface ImageClaims {
   'claims'?: (_skein_v1_ImageClaim)[];
   'silentManager'?: (string);
   'upgradeProblem'?: (string);
+  'keepsOwnImages'?: (boolean);
 }
 
 export interface ImageClaims__Output {
   'claims': (_skein_v1_ImageClaim__Output)[];
   'silentManager': (string);
   'upgradeProblem': (string);
+  'keepsOwnImages': (boolean);
 }

@@ -8,6 +8,7 @@ export interface ImagePin {
   'architecture'?: (string);
   'nodeId'?: (string);
   'namedAtUs'?: (number | string | Long);
+  'ownImageNodeIds'?: (string)[];
 }
 
 export interface ImagePin__Output {
@@ -16,4 +17,5 @@ export interface ImagePin__Output {
   'architecture': (string);
   'nodeId': (string);
   'namedAtUs': (number);
+  'ownImageNodeIds': (string)[];
 }

@@ -7,6 +7,7 @@ export interface ImageVerdict {
   'isElsewhere'?: (boolean);
   'isMadeElsewhere'?: (boolean);
   'isPinned'?: (boolean);
+  'isScarce'?: (boolean);
 }
 
 export interface ImageVerdict__Output {
@@ -15,4 +16,5 @@ export interface ImageVerdict__Output {
   'isElsewhere': (boolean);
   'isMadeElsewhere': (boolean);
   'isPinned': (boolean);
+  'isScarce': (boolean);
 }
