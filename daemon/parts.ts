@@ -46,6 +46,7 @@ import { UserNetworks } from '../worker/user_network/user_networks.ts';
 import { LocalVolumes } from '../worker/volume/local_volumes.ts';
 import { DataMarks } from '../worker/volume/marks/data_marks.ts';
 import { DiskMarkStorage } from '../worker/volume/marks/disk_storage.ts';
+import { pluginFolders } from '../worker/volume/plugins/discovery.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
@@ -135,7 +136,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
   const images = createImages(dependencies, events, options);
   const { clusterImages, diskKeeper } = shareImages(dependencies, images, (): SwarmNode => node, options);
   const volumeLog = log.child({ part: 'volume' });
-  const volumes = new LocalVolumes({ clock, log: volumeLog, emit: events.emit }, { root });
+  const volumes = new LocalVolumes(
+    { clock, log: volumeLog, emit: events.emit },
+    { root, pluginFolders: pluginFolders(etcFolder(process.env)) },
+  );
   const storage = new DiskMarkStorage({ log: volumeLog, volumes }, { root });
   const marks = new DataMarks({ clock, log: volumeLog, storage });
   // A balancer that the kernel lacks is refused now, not when the node enters a cluster.
@@ -241,6 +245,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       trustRootPem,
       generic: options.genericResources,
       networks: readHostNetworks(homeNamespace()),
+      volumePlugins: volumes.plugins.names(),
     });
   const proxy = new HaproxyDriver(
     { clock, log: proxyLog, accessLog },
@@ -339,6 +344,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       runtime,
       files,
       startOnly(() => volumes.takeUp(livingUsers(runtime))),
+      volumes.plugins,
       marks,
       claims,
       userNetworks,

@@ -2,10 +2,10 @@
 import { SkeinError } from './errors.ts';
 import type { Mount } from './model/container.ts';
 import type { Labels } from './model/meta.ts';
-import { isSystemPath, storageOf } from './model/volumes/storage.ts';
+import { isSystemPath } from './model/volumes/storage.ts';
 import type { Task } from './model/task.ts';
 import { containerSpecOf } from './model/task_spec.ts';
-import { LOCAL_DRIVER, readVolumeOptions } from './model/volumes/volume_options.ts';
+import { planOfMount, storageOfPlan } from './model/volumes/volume_options.ts';
 import { cleanTarget } from './mount_target.ts';
 import { expandText } from './task_template.ts';
 
@@ -19,6 +19,8 @@ export interface DataSource {
   readonly name: string;
   /** The spec says that all nodes see the same files. */
   readonly isShared: boolean;
+  /** The plugin that has the volume. Such data is shared too. */
+  readonly plugin?: string;
 }
 
 export interface DataUse extends DataSource {
@@ -30,20 +32,24 @@ export interface DataUse extends DataSource {
 }
 
 /** Undefined for a mount that holds no data. Placeholders stay in the name. */
-export function sourceOf({ type, source, volume }: Mount): DataSource | undefined {
+export function sourceOf(mount: Mount): DataSource | undefined {
+  const { type, source } = mount;
   if (type === 'bind') {
     return folder(source);
   }
-  if (type !== 'volume' || source === '' || (volume?.driver?.name || LOCAL_DRIVER) !== LOCAL_DRIVER) {
+  if (type !== 'volume' || source === '') {
     return undefined;
   }
-  const { fileSystem } = readVolumeOptions(volume?.driver?.options ?? {});
+  const plan = planOfMount(mount);
+  const { fileSystem } = plan;
   if (fileSystem?.type === 'bind') {
     return folder(fileSystem.device);
   }
-  return fileSystem?.type === 'tmpfs'
+  const storage = storageOfPlan(plan);
+  const plugin = fileSystem?.plugin;
+  return storage === 'none'
     ? undefined
-    : { name: source, isShared: storageOf(fileSystem?.type ?? '') === 'shared' };
+    : { name: source, isShared: storage === 'shared', ...(plugin !== undefined && { plugin }) };
 }
 
 /** One entry for each name. */
@@ -62,8 +68,8 @@ export function dataUses(task: Task): readonly DataUse[] {
     // A name that differs for each task never has data from before.
     if (name === nameFor({ ...task, id: '', name: '' }, source.name)) {
       uses.set(name, {
+        ...source,
         name,
-        isShared: source.isShared,
         isWritten: !mount.readOnly,
         isPerSlot: name !== nameFor({ ...task, slot: task.slot + 1 }, source.name),
         labels: mount.volume?.labels ?? {},

@@ -4,7 +4,7 @@ import { containerSpecOf } from './model/task_spec.ts';
 import type { Node } from './model/node.ts';
 import type { Task } from './model/task.ts';
 import { WAIT_LABEL } from './model/volumes/volume.ts';
-import { isPlainVolume } from './model/volumes/volume_options.ts';
+import { planOfMount } from './model/volumes/volume_options.ts';
 import { nameFor } from './task_data.ts';
 
 export interface DataVolume {
@@ -20,11 +20,9 @@ export function dataVolumes(task: Task): readonly DataVolume[] {
   if (mounts.length === 0) {
     return [];
   }
-  return mounts.flatMap(({ type, source, volume }) => {
-    const isData =
-      type === 'volume' &&
-      source !== '' &&
-      isPlainVolume(volume?.driver?.name ?? '', volume?.driver?.options ?? {});
+  return mounts.flatMap((mount) => {
+    const { type, source, volume } = mount;
+    const isData = type === 'volume' && source !== '' && planOfMount(mount).fileSystem === undefined;
     const name = isData ? nameFor(task, source) : undefined;
     const labels = volume?.labels ?? {};
     return name === undefined

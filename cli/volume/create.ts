@@ -18,7 +18,7 @@ export const command = defineCommand({
     ],
   ],
   flags: {
-    driver: text('Specify volume driver name ("local" is the only one, and the default)', 'd'),
+    driver: text('Specify volume driver name (default "local")', 'd'),
     label: list('Set metadata for a volume'),
     name: text('Specify volume name'),
     node: NODE_FLAG,

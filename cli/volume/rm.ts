@@ -1,5 +1,5 @@
 // skein volume rm
-import type { Client } from '../client/client.ts';
+import { ApiError, type Client } from '../client/client.ts';
 import type { DataCopy } from '../client/cluster_data.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
@@ -23,18 +23,26 @@ export const command = defineCommand({
       const { force, node } = flags;
       // With `force` the daemon would not say that it lacks the volume.
       await remove(context.api, name, node, force && node !== undefined).catch(async (error: unknown) => {
-        if (node !== undefined || !isNotFound(error)) {
+        // A plugin that is away: `force` drops the node's record.
+        if (force && isOfPlugin(error)) {
+          return remove(context.api, name, node, true);
+        }
+        if (node !== undefined || !isNotFound(error) || isOfPlugin(error)) {
           throw error;
         }
         const copies = await copiesNamed(context.api, name);
         if (copies.length === 0 && !force) {
           throw error;
         }
-        await removeElsewhere(context, name, copies, force);
+        return removeElsewhere(context, name, copies, force);
       });
       context.stdout.write(`${name}\n`);
     }),
 });
+
+function isOfPlugin(error: unknown): boolean {
+  return error instanceof ApiError && /^(?:plugin-|volume-driver-)/.test(error.code ?? '');
+}
 
 function remove(api: Client, name: string, node: string | undefined, force: boolean): Promise<unknown> {
   return onNode(node, (base, query) =>

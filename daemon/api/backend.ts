@@ -105,6 +105,8 @@ export interface NodeBackend {
   checkNetworks(): Promise<readonly NetworkReport[]>;
   /** Asks the leader, also on a worker. None while the node has no leader. */
   homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]>;
+  /** Whether a service of the cluster mounts the volume. Undefined if no leader can tell. */
+  isMounted(name: string, signal: AbortSignal): Promise<boolean | undefined>;
 }
 
 /** For routes that ask the managers, or that change this node's place in the cluster. */

@@ -101,7 +101,8 @@ ${IMAGE_USAGE}
 Environment:
   HTTP_PROXY, HTTPS_PROXY, NO_PROXY
                                How registries are reached, as for dockerd
-  SKEIN_ETC                    Folder with skein/daemon.json, docker/daemon.json and passwd (default /etc)
+  SKEIN_ETC                    Folder with skein/daemon.json, docker/daemon.json and passwd (default /etc).
+                               If it is set, volume plugins are found only in its docker/plugins
 
 Examples:
   skeind

@@ -34,6 +34,8 @@ export interface AgentHandle extends Startable {
   checkNetworks(): Promise<readonly NetworkReport[]>;
   /** Asks the leader. None without a session. */
   homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]>;
+  /** Whether a service of the cluster mounts the volume. Undefined if no leader can tell. */
+  isMounted(name: string, signal: AbortSignal): Promise<boolean | undefined>;
   /**
    * For a machine that stops: tells the managers that this node is down, then ends its tasks. Call it before `stop`.
    */
@@ -167,6 +169,10 @@ export class Membership implements Startable {
 
   homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
     return this.agent.homesOf(names, signal);
+  }
+
+  isMounted(name: string, signal: AbortSignal): Promise<boolean | undefined> {
+    return this.agent.isMounted(name, signal);
   }
 
   /**

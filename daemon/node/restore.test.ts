@@ -65,6 +65,7 @@ function nodeIn(directory: string): SwarmNode {
         connection: () => ({ state: 'disconnected', error: '' }),
         checkNetworks: async () => [],
         homesOf: async () => [],
+        isMounted: async () => false,
         move: () => undefined,
         onSession: (listener) => {
           listener({ desiredRole: 'manager', managers: [], rootCertPem: '' });

@@ -57,6 +57,7 @@ beforeEach(async () => {
     connection: () => ({ state: 'disconnected', error: '' }),
     checkNetworks: async () => [],
     homesOf: async () => [],
+    isMounted: async () => false,
     move: () => undefined,
     start: async () => {
       if (problem !== undefined) {

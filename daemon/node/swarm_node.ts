@@ -239,6 +239,10 @@ export class SwarmNode implements NodeBackend, Startable {
     return (await this.membership?.homesOf(names, signal)) ?? [];
   }
 
+  async isMounted(name: string, signal: AbortSignal): Promise<boolean | undefined> {
+    return this.status().state === 'inactive' ? false : this.membership?.isMounted(name, signal);
+  }
+
   access(): AccessService {
     return this.localManager().access;
   }

@@ -137,7 +137,10 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   );
   agent.onSession(({ logRetention }) => parts.keptLogs.setRetention(logRetention));
   const stopSharing = shareImages(parts.images, agent, connections);
-  const unsubscribe = identity.onChange((renewed) => {
+  const stopPlugins = parts.volumes.plugins.onChange(() =>
+    agent.describe(parts.describe(identity.get().rootPem)),
+  );
+  const stopIdentity = identity.onChange((renewed) => {
     // A node trusts two roots only during a rotation. It then opens a new session with its new certificate, because
     // the end of the rotation would cut all older sessions at once.
     if (parseCertificates(renewed.rootPem).length > 1) {
@@ -146,6 +149,10 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       agent.describe(parts.describe(renewed.rootPem));
     }
   });
+  const unsubscribe = () => {
+    stopPlugins();
+    stopIdentity();
+  };
   return {
     onSession: (listener) => agent.onSession(listener),
     connection: () => agent.connection(),
@@ -163,6 +170,15 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       }
       const leader = connections.dataCatalog(connection.managerAddress);
       return (await leader.locateData({ names }, { peer: { kind: 'local' }, signal })).homes;
+    },
+    isMounted: async (name, signal) => {
+      const connection = agent.connection();
+      if (connection.state !== 'connected') {
+        return undefined;
+      }
+      const leader = connections.dataCatalog(connection.managerAddress);
+      const question = { names: [name], asksForUse: true };
+      return (await leader.locateData(question, { peer: { kind: 'local' }, signal })).isMounted;
     },
     tasks: () => tasks.list(),
     task: (id) => tasks.get(id),

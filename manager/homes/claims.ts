@@ -38,7 +38,7 @@ export function claimsOf(view: ReadView, task: Task, spec?: ServiceSpec): readon
   }
   const clusterLabels = clusterOf(view)?.spec.labels;
   return uses.flatMap((use): Claim[] => {
-    const waits = flagOf(WAIT_LABEL, use, service) ?? labelFlag(WAIT_LABEL, clusterLabels) ?? true;
+    const waits = waitsFor(use, service) ?? labelFlag(WAIT_LABEL, clusterLabels) ?? true;
     if (waits && isOneOff(service) && isGuest(view, task, use)) {
       return [{ ...use, role: 'follower' }];
     }
@@ -66,7 +66,7 @@ export function tieOf(view: ReadView, task: Task, spec?: ServiceSpec): Tie | und
   const service = spec ?? view.get('service', task.serviceId)?.spec;
   return {
     hasHome,
-    isExclusive: written.some((one) => storage(one) === 'shared' && flagOf(WAIT_LABEL, one, service)),
+    isExclusive: written.some((one) => storage(one) === 'shared' && waitsFor(one, service)),
     mayOverlap: written.every((one) => flagOf(SHARED_WRITES_LABEL, one, service)),
   };
 }
@@ -99,6 +99,11 @@ export function isScalingDown(view: ReadView, { serviceId, slot }: Task): boolea
 /** A stack file has labels for the service and for its containers, and people mix them up. Both count. */
 export function flagOf(label: string, use: DataUse, service: ServiceSpec | undefined): boolean | undefined {
   return labelFlag(label, use.labels, service?.labels, service?.task.container.labels);
+}
+
+/** Undefined if the spec does not say. A plugin's volume may be a disk that two writers would destroy. */
+function waitsFor(use: DataUse, service: ServiceSpec | undefined): boolean | undefined {
+  return flagOf(WAIT_LABEL, use, service) ?? (use.plugin === undefined ? undefined : true);
 }
 
 /** A one-off command gives no home to data that has one, or of which several replicas have a copy each. */

@@ -6,7 +6,7 @@ import type { Node, Platform } from '../../shared/model/node.ts';
 import { placementAllows, unmetConstraints } from '../../shared/model/placement/placement_allows.ts';
 import { canRun, processorName } from '../../shared/model/placement/processor.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
-import { LOCAL_DRIVER } from '../../shared/model/volumes/volume_options.ts';
+import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
@@ -168,21 +168,14 @@ function needs({ placement }: TaskSpec, nodes: readonly Node[]): string {
 export function missingDrivers(spec: TaskSpec, node: Node): readonly string[] {
   const plugins = node.description?.engine.plugins ?? [];
   return foreignDrivers(spec).filter(
-    (driver) => !plugins.some(({ type, name }) => type === 'Volume' && withTag(name) === withTag(driver)),
+    (driver) => !plugins.some(({ type, name }) => type === 'Volume' && pluginOf(name) === driver),
   );
 }
 
 /** Drivers that a node has only by a plugin. */
 function foreignDrivers({ container }: TaskSpec): readonly string[] {
-  return container.mounts.flatMap(({ volume }) => {
-    const name = volume?.driver?.name ?? '';
-    return name === '' || name === LOCAL_DRIVER ? [] : [name];
-  });
-}
-
-/** Docker means `latest` where a plugin's name has no tag. */
-function withTag(plugin: string): string {
-  return /:[^/]*$/.test(plugin) ? plugin : `${plugin}:latest`;
+  const plugins = container.mounts.map(({ volume }) => pluginOf(volume?.driver?.name));
+  return plugins.filter((plugin) => plugin !== undefined);
 }
 
 /** The last answer for each list. Specs never change in place, and most nodes have the same platform. */

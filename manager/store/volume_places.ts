@@ -9,6 +9,8 @@ import { PathSurvey } from './path_survey.ts';
 export class VolumePlaces {
   private readonly byNode = new Map<Id, Map<string, NodeVolume>>();
   private readonly byName = new Map<string, Set<Id>>();
+  /** By the name of the volume, then by the node. */
+  private readonly plugins = new Map<string, Map<Id, string>>();
   private readonly listeners = new Set<(nodeId: Id) => void>();
   /** By the id of the move. */
   readonly progress = new Map<Id, MoveProgress>();
@@ -30,8 +32,15 @@ export class VolumePlaces {
       known?.set(volume.name, volume);
       if (volume.storage === undefined) {
         this.byName.set(volume.name, (this.byName.get(volume.name) ?? new Set()).add(nodeId));
+        without(this.plugins, volume.name, nodeId);
       } else {
         this.drop(volume.name, nodeId);
+      }
+      if (volume.plugin !== undefined) {
+        this.plugins.set(
+          volume.name,
+          (this.plugins.get(volume.name) ?? new Map()).set(nodeId, volume.plugin),
+        );
       }
     }
     for (const name of removed) {
@@ -60,6 +69,7 @@ export class VolumePlaces {
   clear(): void {
     this.byNode.clear();
     this.byName.clear();
+    this.plugins.clear();
     this.progress.clear();
     this.marks.clear();
   }
@@ -87,6 +97,12 @@ export class VolumePlaces {
     return this.byName.get(name) ?? [];
   }
 
+  /** The plugin that has a volume of this name on some node. */
+  pluginOf(name: string): string | undefined {
+    const [plugin] = this.plugins.get(name)?.values() ?? [];
+    return plugin;
+  }
+
   private tell(nodeId: Id): void {
     for (const listener of this.listeners) {
       listener(nodeId);
@@ -94,10 +110,15 @@ export class VolumePlaces {
   }
 
   private drop(name: string, nodeId: Id): void {
-    const nodes = this.byName.get(name);
-    nodes?.delete(nodeId);
-    if (nodes?.size === 0) {
-      this.byName.delete(name);
-    }
+    without(this.byName, name, nodeId);
+    without(this.plugins, name, nodeId);
+  }
+}
+
+function without(index: Map<string, Set<Id> | Map<Id, string>>, name: string, nodeId: Id): void {
+  const nodes = index.get(name);
+  nodes?.delete(nodeId);
+  if (nodes?.size === 0) {
+    index.delete(name);
   }
 }

@@ -54,6 +54,7 @@ export const MAX_LOCATED = 100;
 
 export interface DataNames {
   readonly names: readonly string[];
+  readonly asksForUse?: boolean;
 }
 
 /** All that a worker may learn of other nodes' data. */
@@ -61,6 +62,8 @@ export type DataHome = Pick<DataCopy, 'name' | 'nodeId' | 'hostname'>;
 
 export interface DataHomes {
   readonly homes: readonly DataHome[];
+  /** Whether a service or a task mounts one of the names. Absent unless asked for, and from a leader of 1.1.0. */
+  readonly isMounted?: boolean;
 }
 
 export interface DataCatalogService {

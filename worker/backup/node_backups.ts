@@ -7,7 +7,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import { type BackupTarget, unsavedText } from '../../shared/model/volumes/backup.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import { planOf } from '../../shared/model/volumes/volume_options.ts';
 import type { BackupJob, UnnamedVolume } from '../../shared/protocol/backup.ts';
 import type { Random } from '../../shared/random.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
@@ -184,7 +184,7 @@ export class NodeBackups {
     if (volume !== undefined) {
       volumes.hold(name, HOLDER);
     }
-    if (volume !== undefined && readVolumeOptions(volume.options).fileSystem !== undefined) {
+    if (volume !== undefined && planOf(volume).fileSystem !== undefined) {
       await volumes.mount(volume, HOLDER, signal);
     }
     const path = volume?.mountpoint ?? name;
@@ -224,12 +224,12 @@ function savedVolumes(
   return new Map(
     all
       .filter(({ name }) => names.includes(name))
-      .map(({ name, labels, options }) => [
+      .map(({ name, labels, driver, options }) => [
         name,
         {
           labels,
           size: options['size'] ?? '',
-          fileSystem: readVolumeOptions(options).fileSystem?.type ?? '',
+          fileSystem: planOf({ driver, options }).fileSystem?.type ?? '',
         },
       ]),
   );

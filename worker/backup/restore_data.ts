@@ -7,7 +7,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { newId } from '../../shared/ids.ts';
 import { isSystemPath } from '../../shared/model/volumes/storage.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import { planOf } from '../../shared/model/volumes/volume_options.ts';
 import { cleanTarget } from '../../shared/mount_target.ts';
 import type { RestoredData } from '../../shared/protocol/backup.ts';
 import type { Random } from '../../shared/random.ts';
@@ -147,12 +147,12 @@ async function checkPlaces({ volumes, runtime }: Dependencies, fetches: readonly
       throw backupFailed(`${dataText(name)} exists: choose another name`);
     }
     // A folder has options if a volume binds it.
-    const hasDisk = [options, volume?.options ?? {}].some(
-      (one) => readVolumeOptions(one).fileSystem !== undefined,
+    const hasDisk = [{ options }, volume].some(
+      (one) => one !== undefined && planOf(one).fileSystem !== undefined,
     );
     if (hasDisk && !isFolder(name)) {
       throw backupFailed(
-        `${dataText(name)} has a disk of its own: restore it with --as, and copy the files there`,
+        `${dataText(name)} has a disk or a plugin of its own: restore it with --as, and copy the files there`,
       );
     }
     const path = isFolder(name) ? (await findPlace(name)).path : volume?.mountpoint;

@@ -6,6 +6,7 @@ import { join, posix } from 'node:path';
 import { SkeinError } from '../../shared/errors.ts';
 import type { ContainerSpec, Mount } from '../../shared/model/container.ts';
 import type { Id } from '../../shared/model/meta.ts';
+import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from '../volume/api.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { HostMount } from './api.ts';
@@ -62,7 +63,10 @@ export async function removeAnonymousVolumes(volumes: LocalVolumes, containerId:
   for (const volume of await volumes.list()) {
     // Another container may have them too (`--volumes-from`). Then they stay.
     if (volume.labels[ANONYMOUS_LABEL] === containerId && volumes.holdersOf(volume.name).length === 0) {
-      await volumes.remove(volume.name);
+      // A plugin that is away must not keep the container from ending. Its volume then stays listed.
+      await volumes
+        .remove(volume.name)
+        .catch((error: unknown) => pluginOf(volume.driver) ?? Promise.reject(error));
     }
   }
 }
@@ -157,7 +161,7 @@ export async function makeVolume(volumes: LocalVolumes, containerId: Id, mount: 
   const anonymous = mount.source === '';
   const volume = await volumes.create({
     name: anonymous ? anonymousVolumeName(containerId, mount.target) : mount.source,
-    driver: mount.volume?.driver?.name ?? 'local',
+    driver: mount.volume?.driver?.name ?? '',
     labels: { ...mount.volume?.labels, ...(anonymous ? { [ANONYMOUS_LABEL]: containerId } : {}) },
     options: mount.volume?.driver?.options ?? {},
   });

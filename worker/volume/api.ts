@@ -8,7 +8,8 @@ export const ANONYMOUS_LABEL = 'com.docker.volume.anonymous';
 
 export interface LocalVolume {
   readonly name: string;
-  readonly driver: 'local';
+  /** `local`, or the name of a plugin. */
+  readonly driver: string;
   /** Directory of its files. If the volume has its own file system, that is only mounted while a container uses it. */
   readonly mountpoint: string;
   readonly labels: Labels;
@@ -25,10 +26,13 @@ export interface LocalVolume {
   readonly note?: DataNote;
   /** A service has written it, although it has no mark. */
   readonly isWritten?: true;
+  /** Its plugin has listed it, and nobody has asked this node for it. */
+  readonly isFound?: true;
 }
 
 export interface CreateVolume {
   readonly name: string;
+  /** Absent or empty: the driver that has a volume of this name, else `local`. */
   readonly driver?: string;
   readonly labels: Labels;
   readonly options: VolumeOptions;

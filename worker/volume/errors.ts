@@ -2,19 +2,17 @@
 //
 // volume-not-found   no volume of that name on this node
 // volume-in-use      a task or container still uses it
-// volume-differs     a volume of that name exists on this node with other options
-// volume-driver-missing  another driver than local
+// volume-differs     a volume of that name exists on this node with other options, or of another driver
+// volume-driver-missing  no plugin of that name on this node
+// plugin-away        the plugin cannot be reached
+// plugin-timeout     the plugin did not answer in time
+// plugin-refused     the plugin answered with an error; the message has it, without the values of options
 // bad-volume         an invalid name, subpath or option
 // volume-not-filled  the image's files could not be copied into a new volume; the message says why
 // mount-failed       the volume's file system could not be mounted; the message names the server or device, and the cause
 // mount-timeout      the server or disk did not answer in time
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
-import {
-  hasNfsVersion,
-  LOCAL_DRIVER,
-  serverOf,
-  type VolumeFileSystem,
-} from '../../shared/model/volumes/volume_options.ts';
+import { hasNfsVersion, serverOf, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { errnoText } from '../../shared/system_calls/errors.ts';
 
 export function volumeNotFound(name: string): SkeinError {
@@ -49,12 +47,45 @@ export function badVolume(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-volume', message);
 }
 
-export function driverMissing(name: string): SkeinError {
+export function driverMissing(name: string, folder = 'the folder of plugins'): SkeinError {
   return new SkeinError(
     'not-found',
     'volume-driver-missing',
-    `volume driver "${name}" is not installed: only "${LOCAL_DRIVER}" is`,
+    `volume driver "${name}" is not installed: start a plugin that listens on ${name}.sock in ${folder}`,
   );
+}
+
+export function volumeOfOtherDriver(name: string, driver: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'volume-differs',
+    `volume ${name} exists on this node with the driver ${driver}: use that driver, or another name`,
+  );
+}
+
+export function externalMissing(name: string, plugin: string): SkeinError {
+  return new SkeinError(
+    'not-found',
+    'volume-not-found',
+    `volume plugin ${plugin} of this node has no volume ${name}: create it there with its driver and options`,
+  );
+}
+
+export function pluginAway(plugin: string, reason: string): SkeinError {
+  return new SkeinError('unavailable', 'plugin-away', `cannot use volume plugin ${plugin}: ${reason}`);
+}
+
+export function pluginTimedOut(plugin: string, method: string, limitMs: number): SkeinError {
+  const message = `volume plugin ${plugin} did not answer ${method} within ${limitMs / 1000} s`;
+  return new SkeinError('timeout', 'plugin-timeout', message);
+}
+
+export function pluginRefused(plugin: string, method: string, reason: string): SkeinError {
+  return new SkeinError('conflict', 'plugin-refused', `volume plugin ${plugin} refuses ${method}: ${reason}`);
+}
+
+export function isPluginError(error: unknown, kind: 'away' | 'timeout' | 'refused'): boolean {
+  return error instanceof SkeinError && error.code === `plugin-${kind}`;
 }
 
 export function noSizeLimits(path: string, reason: string): SkeinError {
@@ -114,7 +145,10 @@ export function mountFailure(error: unknown, address = ''): MountFailure {
 
 /** `nfs :/export of nas.example (10.0.0.9)` */
 function placeOf(fileSystem: VolumeFileSystem, address: string): string {
-  const { type, device } = fileSystem;
+  const { type, device, plugin } = fileSystem;
+  if (plugin !== undefined) {
+    return `${device || 'a volume'} of plugin ${plugin}`;
+  }
   const server = serverOf(fileSystem);
   const where = server === undefined || device.includes(server) ? '' : ` of ${server}`;
   return `${type} ${device}${where}${address === '' || address === server ? '' : ` (${address})`}`;

@@ -1,4 +1,4 @@
-// The `local` volume driver: named directories below `<root>/volumes`. If the options of a volume name a file system, that is
+// The volumes of this node: named directories below `<root>/volumes`. If a volume has a file system or a plugin, that is
 // mounted while a container uses the volume.
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
@@ -8,7 +8,7 @@ import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Labels } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
-import { LOCAL_DRIVER, readVolumeOptions, volumeProblem } from '../../shared/model/volumes/volume_options.ts';
+import { LOCAL_DRIVER, planOf, pluginOf, volumeProblem } from '../../shared/model/volumes/volume_options.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
@@ -17,19 +17,27 @@ import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { liveTreeSize } from '../kernel/files/tree_size.ts';
-import type { CreateVolume, LocalVolume, PrunedVolumes, VolumeUser } from './api.ts';
+import {
+  ANONYMOUS_LABEL,
+  type CreateVolume,
+  type LocalVolume,
+  type PrunedVolumes,
+  type VolumeUser,
+} from './api.ts';
 import {
   badVolume,
-  driverMissing,
   volumeDiffers,
   volumeInUse,
   volumeNotFound,
   volumeNotReplaced,
+  volumeOfOtherDriver,
 } from './errors.ts';
 import { fill } from './fill.ts';
 import { isKept } from './marks/kept.ts';
 import { Mounter } from './mounter.ts';
 import { withPinnedPlace } from './pinned_place.ts';
+import { PluginParts } from './plugins/plugin_parts.ts';
+import { PluginWatch } from './plugins/plugin_watch.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
@@ -43,15 +51,27 @@ const PATHS_IN_LOG = 20;
 /** The parts of the name of a volume that is set aside. Together they fit the 255 characters of a name. */
 const ASIDE = { nameLength: 235, idLength: 8 };
 
+type Named = Pick<LocalVolume, 'name' | 'driver'>;
+
 export interface LocalVolumesDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   /** Absent: nobody reads events. */
   readonly emit?: EmitEvent;
+  /** Absent: a `Mounter`. */
+  readonly newMounter?: () => Pick<Mounter, 'mount' | 'unmount'>;
+}
+
+export interface LocalVolumesOptions {
+  readonly root: string;
+  /** Where plugins make themselves known. Absent: nowhere. */
+  readonly pluginFolders?: readonly string[];
 }
 
 export class LocalVolumes {
   readonly sideWork = new SideWork();
+  readonly plugins: PluginWatch;
+  private readonly pluginParts: PluginParts;
   private readonly emit: EmitEvent;
   private readonly clock: Clock;
   private readonly log: Logger;
@@ -70,13 +90,29 @@ export class LocalVolumes {
   private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
   private afterInstall: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
-  constructor(dependencies: LocalVolumesDependencies, options: { readonly root: string }) {
-    this.clock = dependencies.clock;
-    this.log = dependencies.log;
+  constructor(dependencies: LocalVolumesDependencies, options: LocalVolumesOptions) {
+    const { clock, log, newMounter = () => new Mounter({ clock }) } = dependencies;
+    this.clock = clock;
+    this.log = log;
     this.emit = dependencies.emit ?? (() => undefined);
     this.directory = join(options.root, 'volumes');
     this.records = new VolumeRecords({ directory: this.directory });
-    this.mounts = new VolumeMounts({ log: dependencies.log, mounter: new Mounter(dependencies) });
+    this.plugins = new PluginWatch(
+      { clock, log, onList: (driver, names) => this.followPlugin(driver, names) },
+      { folders: options.pluginFolders ?? [] },
+    );
+    this.pluginParts = new PluginParts({
+      clock,
+      newMounter,
+      plugins: this.plugins,
+      records: this.records,
+      definitions: this.definitions,
+      dropUnused: async (name) => (this.holders.has(name) ? undefined : this.drop(name)),
+      onFound: () => this.changed(),
+      onCreated: (volume) => this.created(volume),
+    });
+    const pluginMounter = (plugin: string) => this.pluginParts.mounter(plugin);
+    this.mounts = new VolumeMounts({ log, mounter: newMounter(), pluginMounter });
   }
 
   /**
@@ -95,16 +131,20 @@ export class LocalVolumes {
     await this.records.finishRemovals();
   }
 
-  /** Creates the volume, or returns the existing one of that name. @throws SkeinError `bad-volume`, `volume-differs` */
+  /** Creates the volume, or returns the existing one of that name. @throws SkeinError `bad-volume`, `volume-differs`, or a plugin's error */
   async create(request: CreateVolume): Promise<LocalVolume> {
-    const { name, labels, options, driver = LOCAL_DRIVER } = request;
+    const { name, labels, options, driver = '' } = request;
     if (!VOLUME_NAME.test(name)) {
       throw badVolume(
         `volume name "${name}" is invalid: use letters, digits, "_", "." and "-", beginning with a letter or digit`,
       );
     }
-    if (driver !== LOCAL_DRIVER && driver !== '') {
-      throw driverMissing(driver);
+    const plugin = pluginOf(driver) ?? (await this.ownerOf(request));
+    if (plugin !== undefined && driver === LOCAL_DRIVER) {
+      throw volumeOfOtherDriver(name, plugin);
+    }
+    if (plugin !== undefined) {
+      return (await this.pluginParts.volumes()).define(plugin, request);
     }
     const problem = volumeProblem(driver, options);
     if (problem !== undefined) {
@@ -116,9 +156,11 @@ export class LocalVolumes {
       const existing = (await this.records.get(name)) ?? (await this.fromDisk(name));
       if (existing === undefined) {
         const created = await this.write({ name, labels, options, createdAt: this.clock.now() });
-        this.emitOf(name, 'create');
-        this.changed();
+        this.created(created);
         return created;
+      }
+      if (existing.driver !== LOCAL_DRIVER) {
+        throw volumeOfOtherDriver(name, existing.driver);
       }
       const isAsked = Object.keys(options).length === 0 || same(options, existing.options);
       return isAsked ? existing : this.redefine(existing, request);
@@ -194,27 +236,19 @@ export class LocalVolumes {
     this.afterInstall = work;
   }
 
-  /** @throws SkeinError `volume-not-found`, `volume-in-use` */
-  remove(name: string): Promise<void> {
-    return this.definitions.run(name, async () => {
-      const volume = await this.inspect(name);
-      await this.mounts.idle(name);
-      const users = this.holdersOf(name);
-      if (users.length > 0) {
-        throw volumeInUse(name, users);
-      }
-      // Deleting the volume would delete the files of anything that is mounted in it.
-      const points = await mountsBelow(join(this.directory, name));
-      if (points.length > 0) {
-        throw volumeInUse(name, [`something is mounted on ${points.join(', ')}`]);
-      }
-      await this.records.remove(name);
-      await this.afterRemoval(volume).catch((error: unknown) =>
-        this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot note that a volume was removed'),
-      );
-      this.emitOf(name, 'destroy');
-      this.changed();
-    });
+  /** Deletes the volume with its data. @throws SkeinError `volume-not-found`, `volume-in-use`, or a plugin's error */
+  async remove(name: string): Promise<void> {
+    const volume = await this.records.get(name);
+    if (volume === undefined || volume.driver === LOCAL_DRIVER) {
+      return this.forget(name);
+    }
+    const steps = { check: () => this.requireUnused(name), drop: () => this.forget(name) };
+    return (await this.pluginParts.volumes()).remove(volume, steps);
+  }
+
+  /** Deletes what this node has of the volume, and tells no plugin. @throws SkeinError `volume-not-found`, `volume-in-use` */
+  forget(name: string): Promise<void> {
+    return this.definitions.run(name, () => this.drop(name));
   }
 
   stagingPath(id: string): string {
@@ -238,8 +272,7 @@ export class LocalVolumes {
         }
         await this.limitStaged(id, name);
         await this.projects.run(() => this.records.install(id, name, aside));
-        this.emitOf(name, 'create');
-        this.changed();
+        this.created({ name, driver: LOCAL_DRIVER });
       }
       await syncDirectory(this.directory);
       const installed = await this.fromDisk(name);
@@ -254,13 +287,15 @@ export class LocalVolumes {
   }
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
-  async sizeOf({ mountpoint, options }: LocalVolume, signal?: AbortSignal): Promise<number | undefined> {
-    return readVolumeOptions(options).fileSystem === undefined ? liveTreeSize(mountpoint, signal) : undefined;
+  async sizeOf(volume: LocalVolume, signal?: AbortSignal): Promise<number | undefined> {
+    return planOf(volume).fileSystem === undefined ? liveTreeSize(volume.mountpoint, signal) : undefined;
   }
 
-  /** Removes the volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
+  /** Removes the local volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
   async prune(chosen: (volume: LocalVolume) => boolean, signal: AbortSignal): Promise<PrunedVolumes> {
-    const unused = (await this.list()).filter((volume) => !this.holders.has(volume.name) && chosen(volume));
+    const unused = (await this.list()).filter(
+      (volume) => volume.driver === LOCAL_DRIVER && !this.holders.has(volume.name) && chosen(volume),
+    );
     const names: string[] = [];
     let reclaimedBytes = 0;
     for (const volume of unused.filter((one) => !isKept(one))) {
@@ -269,7 +304,7 @@ export class LocalVolumes {
       const bytes = (await this.sizeOf(volume)) ?? 0;
       // A container may use it by now, or have used it.
       const now = await this.find(name);
-      if (now !== undefined && !isKept(now) && !this.holders.has(name)) {
+      if (now?.driver === LOCAL_DRIVER && !isKept(now) && !this.holders.has(name)) {
         await this.remove(name);
         names.push(name);
         reclaimedBytes += bytes;
@@ -321,14 +356,14 @@ export class LocalVolumes {
     signal: AbortSignal,
     shown: EventAttributes = {},
   ): Promise<void> {
-    const { fileSystem } = readVolumeOptions(volume.options);
+    const { fileSystem } = planOf(volume);
     if (fileSystem !== undefined) {
       signal.throwIfAborted();
       await untilAborted(this.mounts.join(volume, fileSystem, container), signal);
     }
     const names = this.seen.get(container) ?? new Set();
     this.seen.set(container, names.add(volume.name));
-    this.emitOf(volume.name, 'mount', { ...shown, container: shownId(container) });
+    this.emitOf(volume, 'mount', { ...shown, container: shownId(container) });
   }
 
   /** Ends the mounts of a container that has ended. It may still hold its volumes. */
@@ -337,7 +372,8 @@ export class LocalVolumes {
     const names = this.seen.get(container) ?? [];
     this.seen.delete(container);
     for (const name of names) {
-      this.emitOf(name, 'unmount', { container: shownId(container) });
+      const driver = (await this.records.get(name))?.driver ?? LOCAL_DRIVER;
+      this.emitOf({ name, driver }, 'unmount', { container: shownId(container) });
     }
   }
 
@@ -374,6 +410,51 @@ export class LocalVolumes {
     }
   }
 
+  /** The plugin that has a volume of this name. Only a new name makes it ask the plugins. */
+  private async ownerOf({ name, labels }: CreateVolume): Promise<string | undefined> {
+    const known = await this.records.get(name);
+    if ((known === undefined || known.isFound) && !(ANONYMOUS_LABEL in labels)) {
+      await this.plugins.refresh();
+    }
+    const volume = await this.records.get(name);
+    return volume === undefined ? this.plugins.ownerOf(name) : pluginOf(volume.driver);
+  }
+
+  private async followPlugin(driver: string, names: ReadonlySet<string>): Promise<void> {
+    void this.mounts.retry(driver);
+    await (await this.pluginParts.volumes()).follow(driver, names);
+  }
+
+  private async requireUnused(name: string): Promise<void> {
+    await this.mounts.idle(name);
+    const users = this.holdersOf(name);
+    if (users.length > 0) {
+      throw volumeInUse(name, users);
+    }
+    // Deleting the volume would delete the files of anything that is mounted in it.
+    const points = await mountsBelow(join(this.directory, name));
+    if (points.length > 0) {
+      throw volumeInUse(name, [`something is mounted on ${points.join(', ')}`]);
+    }
+  }
+
+  /** Runs in the volume's turn. */
+  private async drop(name: string): Promise<void> {
+    const volume = await this.inspect(name);
+    await this.requireUnused(name);
+    await this.records.remove(name);
+    await this.afterRemoval(volume).catch((error: unknown) =>
+      this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot note that a volume was removed'),
+    );
+    this.emitOf(volume, 'destroy');
+    this.changed();
+  }
+
+  private created(volume: Named): void {
+    this.emitOf(volume, 'create');
+    this.changed();
+  }
+
   private async fromDisk(name: string): Promise<LocalVolume | undefined> {
     if (await this.records.reread(name)) {
       this.changed();
@@ -383,7 +464,7 @@ export class LocalVolumes {
 
   /** Saves the volume, and sets its size limit if it has one. */
   private async write(definition: VolumeDefinition, records = this.records): Promise<LocalVolume> {
-    const { sizeBytes } = readVolumeOptions(definition.options);
+    const { sizeBytes } = planOf(definition);
     if (sizeBytes === 0 && definition.project === undefined) {
       return records.put(definition);
     }
@@ -400,12 +481,12 @@ export class LocalVolumes {
   private async limitStaged(id: string, name: string): Promise<void> {
     const staged = await new VolumeRecords({ directory: this.stagingPath(id) }).get(name);
     if (staged?.project !== undefined) {
-      await limitSize(staged.mountpoint, staged.project, readVolumeOptions(staged.options).sizeBytes);
+      await limitSize(staged.mountpoint, staged.project, planOf(staged).sizeBytes);
     }
   }
 
-  private emitOf(id: string, action: string, attributes?: EventAttributes): void {
-    this.emit({ type: 'volume', action, id, attributes: { driver: LOCAL_DRIVER, ...attributes } });
+  private emitOf({ name, driver }: Named, action: string, attributes?: EventAttributes): void {
+    this.emit({ type: 'volume', action, id: name, attributes: { driver, ...attributes } });
   }
 
   private noteUse(name: string): void {
@@ -431,8 +512,8 @@ export class LocalVolumes {
    */
   private async redefine(volume: LocalVolume, request: CreateVolume): Promise<LocalVolume> {
     const { name } = volume;
-    const before = readVolumeOptions(volume.options);
-    const next = readVolumeOptions(request.options);
+    const before = planOf(volume);
+    const next = planOf(request);
     if (before.fileSystem === undefined && next.fileSystem === undefined) {
       return this.write({ ...volume, options: request.options });
     }

@@ -4,7 +4,7 @@ import { opendir } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import { mountFileSystem } from '../kernel/files/file_system.ts';
-import { MNT, umount2 } from '../kernel/mounts/mount.ts';
+import { MNT, MS, mount, umount2 } from '../kernel/mounts/mount.ts';
 import { mountedOf } from '../kernel/mounts/mount_table.ts';
 import { dieWithParent } from '../kernel/process/parent_death.ts';
 import { mountFailure } from './errors.ts';
@@ -20,7 +20,9 @@ async function serve(request: MountRequest): Promise<MountAnswer> {
     if (request.action === 'unmount' && isMounted) {
       umount2(target, MNT.DETACH | MNT.UMOUNT_NOFOLLOW);
     }
-    if (request.action === 'mount' && !isMounted) {
+    if (request.action === 'mount' && !isMounted && request.fileSystem.plugin !== undefined) {
+      mount(request.fileSystem.device, target, '', MS.BIND);
+    } else if (request.action === 'mount' && !isMounted) {
       const ready = await completed(request.fileSystem);
       address = ready.address;
       const { device: source, ...rest } = ready.fileSystem;

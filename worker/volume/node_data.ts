@@ -8,10 +8,10 @@ import {
   type NodeVolume,
   type PathFinding,
 } from '../../shared/model/volumes/node_volumes.ts';
-import { type Storage, storageOf } from '../../shared/model/volumes/storage.ts';
+import type { Storage } from '../../shared/model/volumes/storage.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../shared/model/volumes/volume_options.ts';
+import { planOf, pluginOf, storageOfPlan } from '../../shared/model/volumes/volume_options.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
@@ -59,6 +59,7 @@ export class NodeData {
         .sort((a, b) => b.usedAt - a.usedAt)
         .map((volume) => ({
           ...told(volume, this.storageOf(volume)),
+          ...(pluginOf(volume.driver) !== undefined && { plugin: volume.driver }),
           ...unlistedMount(volume, volumes, live),
         })),
     ].slice(0, MAX_TOLD_VOLUMES);
@@ -99,8 +100,7 @@ export class NodeData {
   }
 
   private storageOf(volume: LocalVolume): Storage {
-    const type = readVolumeOptions(volume.options).fileSystem?.type ?? '';
-    return type === 'tmpfs' ? 'none' : (this.found.get(boundPath(volume) ?? '') ?? storageOf(type));
+    return this.found.get(boundPath(volume) ?? '') ?? storageOfPlan(planOf(volume));
   }
 
   /** One path at a time, so that a path that hangs takes only one thread. */
@@ -143,8 +143,8 @@ function foldersOf(task: Task): readonly string[] {
     .map(({ name }) => name);
 }
 
-function boundPath({ options }: LocalVolume): string | undefined {
-  const { fileSystem } = readVolumeOptions(options);
+function boundPath(volume: LocalVolume): string | undefined {
+  const { fileSystem } = planOf(volume);
   return fileSystem?.type === 'bind' ? fileSystem.device : undefined;
 }
 

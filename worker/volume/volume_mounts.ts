@@ -3,37 +3,39 @@
 import { join, sep } from 'node:path';
 import { errorMessage } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
-import { readVolumeOptions, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
+import { planOf, type VolumeFileSystem } from '../../shared/model/volumes/volume_options.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { mountedOf } from '../kernel/mounts/mount_table.ts';
 import type { LocalVolume, VolumeUser } from './api.ts';
 import type { Mounter } from './mounter.ts';
+import type { PluginMounter } from './plugins/plugin_mounter.ts';
 
 interface MountedVolume {
-  readonly target: string;
+  readonly volume: LocalVolume;
   readonly fileSystem: VolumeFileSystem;
   readonly users: Set<string>;
 }
 
+export interface VolumeMountsDependencies {
+  readonly log: Logger;
+  readonly mounter: Pick<Mounter, 'mount' | 'unmount'>;
+  readonly pluginMounter: (plugin: string) => Promise<PluginMounter>;
+}
+
 export class VolumeMounts {
-  private readonly log: Logger;
-  private readonly mounter: Pick<Mounter, 'mount' | 'unmount'>;
+  private readonly dependencies: VolumeMountsDependencies;
   /** By the name of the volume. Includes those that could not be unmounted. */
   private readonly mounted = new Map<string, MountedVolume>();
   private readonly turns = new Turns();
 
-  constructor(dependencies: {
-    readonly log: Logger;
-    readonly mounter: Pick<Mounter, 'mount' | 'unmount'>;
-  }) {
-    this.log = dependencies.log;
-    this.mounter = dependencies.mounter;
+  constructor(dependencies: VolumeMountsDependencies) {
+    this.dependencies = dependencies;
   }
 
   /** Resolves when the volume is mounted and answers. @throws SkeinError `mount-failed`, `mount-timeout` */
   async join(volume: LocalVolume, fileSystem: VolumeFileSystem, user: string): Promise<void> {
-    const { name, mountpoint: target } = volume;
-    const entry = this.mounted.get(name) ?? { target, fileSystem, users: new Set() };
+    const { name } = volume;
+    const entry = { volume, fileSystem, users: this.mounted.get(name)?.users ?? new Set<string>() };
     this.mounted.set(name, entry);
     entry.users.add(user);
     try {
@@ -51,24 +53,37 @@ export class VolumeMounts {
     await Promise.all(left.map(([name]) => this.settleUnused(name)));
   }
 
+  /** Repeats the unmounts that this plugin has not confirmed. */
+  async retry(plugin: string): Promise<void> {
+    const left = [...this.mounted].filter(
+      ([, one]) => one.fileSystem.plugin === plugin && one.users.size === 0,
+    );
+    await Promise.all(left.map(([name]) => this.settleUnused(name)));
+  }
+
   /** Resolves when no mount or unmount of the volume is running. */
   idle(name: string): Promise<void> {
     return this.turns.run(name, async () => undefined);
   }
 
-  /** Adopts the mounts of an earlier skeind. Unmounts those without a running container. */
+  /** Adopts the mounts of an earlier skeind. Unmounts those without a running container, but waits for no plugin. */
   async takeUp(volumes: readonly LocalVolume[], living: readonly VolumeUser[]): Promise<void> {
-    const mountable = volumes.flatMap(({ name, mountpoint: target, options }) => {
-      const { fileSystem } = readVolumeOptions(options);
-      return fileSystem === undefined ? [] : [{ name, target, fileSystem }];
+    const mountable = volumes.flatMap((volume) => {
+      const { fileSystem } = planOf(volume);
+      return fileSystem === undefined ? [] : [{ volume, fileSystem }];
     });
-    const mounted = await mountedOf(mountable.map(({ target }) => target));
-    for (const { name, target, fileSystem } of mountable) {
-      if (mounted.has(target)) {
+    const mounted = await mountedOf(mountable.map(({ volume }) => volume.mountpoint));
+    for (const { volume, fileSystem } of mountable) {
+      const { name, mountpoint: target } = volume;
+      const { plugin } = fileSystem;
+      const byPlugin = plugin === undefined ? undefined : await this.dependencies.pluginMounter(plugin);
+      if (mounted.has(target) || (await byPlugin?.hasMountId(volume))) {
         const users = living.filter(({ sources }) => sources.some((source) => isWithin(source, target)));
-        this.mounted.set(name, { target, fileSystem, users: new Set(users.map(({ id }) => id)) });
-        if (users.length === 0) {
+        this.mounted.set(name, { volume, fileSystem, users: new Set(users.map(({ id }) => id)) });
+        if (users.length === 0 && byPlugin === undefined) {
           await this.settleUnused(name);
+        } else if (users.length === 0) {
+          void this.settleUnused(name);
         }
       }
     }
@@ -81,13 +96,12 @@ export class VolumeMounts {
       if (entry === undefined) {
         return;
       }
-      const { target, fileSystem, users } = entry;
-      if (users.size > 0) {
-        await this.mounter.mount(fileSystem, target);
-        return;
-      }
-      await this.mounter.unmount(fileSystem, target);
-      if (users.size === 0) {
+      const { volume, fileSystem, users } = entry;
+      const { mounter, pluginMounter } = this.dependencies;
+      const byPlugin = fileSystem.plugin === undefined ? undefined : await pluginMounter(fileSystem.plugin);
+      const action = users.size > 0 ? 'mount' : 'unmount';
+      await (byPlugin?.[action](volume, fileSystem) ?? mounter[action](fileSystem, volume.mountpoint));
+      if (action === 'unmount' && users.size === 0) {
         this.mounted.delete(name);
       }
     });
@@ -95,7 +109,10 @@ export class VolumeMounts {
 
   private async settleUnused(name: string): Promise<void> {
     await this.settle(name).catch((error: unknown) =>
-      this.log.warn({ volume: name, error: errorMessage(error) }, 'a volume that nobody uses stays mounted'),
+      this.dependencies.log.warn(
+        { volume: name, error: errorMessage(error) },
+        'a volume that nobody uses stays mounted',
+      ),
     );
   }
 }

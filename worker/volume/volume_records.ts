@@ -3,9 +3,10 @@ import { mkdir, readFile, readdir, rename, rm, rmdir, stat, utimes } from 'node:
 import { basename, join } from 'node:path';
 import { unfinishedName, writeDurably } from '../../shared/durable_file.ts';
 import { same } from '../../shared/model/same.ts';
+import { LOCAL_DRIVER, pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../shared/system_calls/errors.ts';
 import type { LocalVolume } from './api.ts';
-import { volumeNotFound } from './errors.ts';
+import { volumeNotFound, volumeOfOtherDriver } from './errors.ts';
 import { readNote } from './marks/read_note.ts';
 
 /** Docker's rule for names. It also makes them safe as names of directories. */
@@ -23,8 +24,8 @@ const ABANDONED_MS = 30 * 86_400_000;
 
 export type VolumeDefinition = Pick<
   LocalVolume,
-  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy' | 'note' | 'isWritten'
->;
+  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy' | 'note' | 'isWritten' | 'isFound'
+> & { readonly driver?: string };
 
 export class VolumeRecords {
   private readonly directory: string;
@@ -42,6 +43,11 @@ export class VolumeRecords {
 
   async all(): Promise<readonly LocalVolume[]> {
     return [...(await this.loaded()).values()];
+  }
+
+  /** True also for files without a record. */
+  async hasFolder(name: string): Promise<boolean> {
+    return (await namesIn(join(this.directory, name))).length > 0;
   }
 
   /** Reads all records again if a disk has come or gone. @returns whether it has */
@@ -93,8 +99,9 @@ export class VolumeRecords {
 
   /** Saves the record of a volume whose directory exists. */
   async save(record: VolumeDefinition, usedAt: number): Promise<LocalVolume> {
-    const { name, labels, options, createdAt, project, arrivedBy, note, isWritten } = record;
-    const fields = { labels, options, createdAt, project, arrivedBy, isWritten };
+    const { name, labels, options, createdAt, project, arrivedBy, note, isWritten, isFound } = record;
+    const driver = pluginOf(record.driver);
+    const fields = { driver, labels, options, createdAt, project, arrivedBy, isWritten, isFound };
     const meta = JSON.stringify({ ...fields, note: note && { ...note, name } });
     await writeDurably(join(this.directory, name, META), meta);
     const volume = this.volumeOf(record, usedAt);
@@ -128,6 +135,7 @@ export class VolumeRecords {
   /** The new name must be free. A container that has the volume mounted notices nothing. */
   async rename(volume: LocalVolume, name: string): Promise<void> {
     const records = await this.loaded();
+    requireLocal(volume);
     await rename(join(this.directory, volume.name), join(this.directory, name));
     records.delete(volume.name);
     records.set(name, this.volumeOf({ ...volume, name }, volume.usedAt));
@@ -152,6 +160,7 @@ export class VolumeRecords {
       throw volumeNotFound(name);
     }
     const [path, old] = [join(this.directory, name), records.get(name)];
+    requireLocal(old);
     await rename(path, join(this.directory, aside)).catch((error: unknown) =>
       hasErrno(error, 'ENOENT') ? undefined : Promise.reject(error),
     );
@@ -241,11 +250,19 @@ export class VolumeRecords {
   }
 
   private volumeOf(record: VolumeDefinition, usedAt: number): LocalVolume {
-    return { ...record, driver: 'local', mountpoint: this.dataPath(record.name), usedAt: Math.round(usedAt) };
+    const { driver = LOCAL_DRIVER } = record;
+    return { ...record, driver, mountpoint: this.dataPath(record.name), usedAt: Math.round(usedAt) };
   }
 
   private dataPath(name: string): string {
     return join(this.directory, name, DATA);
+  }
+}
+
+/** A plugin knows its volume by the name, so that cannot change. */
+function requireLocal(volume: LocalVolume | undefined): void {
+  if (volume !== undefined && volume.driver !== LOCAL_DRIVER) {
+    throw volumeOfOtherDriver(volume.name, volume.driver);
   }
 }
 
@@ -275,7 +292,7 @@ export async function readIfThere(path: string): Promise<string | undefined> {
 function parseMeta(name: string, text: string): VolumeDefinition {
   const value: unknown = JSON.parse(text);
   const fields: Record<string, unknown> = typeof value === 'object' && value !== null ? { ...value } : {};
-  const { createdAt, project, arrivedBy } = fields;
+  const { driver, createdAt, project, arrivedBy } = fields;
   const note = readNote(fields['note']);
   const isOwnNote = strings(fields['note'])['name'] === name;
   return {
@@ -283,6 +300,8 @@ function parseMeta(name: string, text: string): VolumeDefinition {
     labels: strings(fields['labels']),
     options: strings(fields['options']),
     createdAt: typeof createdAt === 'number' ? createdAt : 0,
+    ...(typeof driver === 'string' && { driver }),
+    ...(fields['isFound'] === true && { isFound: true }),
     ...(typeof project === 'number' && { project }),
     ...(typeof arrivedBy === 'string' && { arrivedBy }),
     ...(note && isOwnNote && { note }),

@@ -67,6 +67,10 @@ export function dataPlaces(
 }
 
 function outlook(use: Use): string {
+  const driver = use.mount.VolumeOptions?.DriverConfig?.Name || 'local';
+  if (driver !== 'local') {
+    return `kept by the plugin ${driver}`;
+  }
   if (isOnServer(use.mount)) {
     return 'on its file server';
   }

@@ -8,7 +8,7 @@ import {
   PROJECT_PATH_LABEL,
 } from '../../../shared/api/shipped_files.ts';
 import { TMPFS_LABEL_PREFIX, TMPFS_OPTION } from '../../../shared/api/stack_labels.ts';
-import { replicaVolume } from '../../../shared/api/stack_names.ts';
+import { EXTERNAL_LABEL, replicaVolume } from '../../../shared/api/stack_names.ts';
 import { bytesOf } from '../../../shared/formats/amount_text.ts';
 import type { FileReference, Mount } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
@@ -149,12 +149,6 @@ export class Mounts {
   ): Mount {
     const declared = subject.sources.loaded.project.volumes?.[source];
     const { driver, driver_opts: Options, labels, external } = declared ?? {};
-    if ((driver ?? 'local') !== 'local') {
-      subject.refuse(
-        path,
-        `skein has no volume plugin ${driver}: use the local driver, which also mounts NFS and CIFS`,
-      );
-    }
     if (declared?.external && !subject.sources.volumes.has(declared.name) && !declared.name.includes('{{')) {
       subject.refuse(
         path,
@@ -167,14 +161,19 @@ export class Mounts {
     if (declared === undefined && before !== undefined && isImageVolume(before)) {
       return { Type: 'volume', Source: before.Source ?? '', VolumeOptions: before.VolumeOptions ?? {} };
     }
+    // The leader has named the plugin of an external volume in the spec.
+    const named = external && before?.Source === declared?.name ? before?.VolumeOptions : undefined;
+    const ofPlugin = named?.Labels?.[EXTERNAL_LABEL] === undefined ? undefined : named;
+    const DriverConfig =
+      (driver ?? Options) === undefined ? undefined : defined({ Name: driver ?? 'local', Options });
     return {
       Type: 'volume',
       Source: declared?.name ?? this.nameForAnonymous(subject, target, before),
       VolumeOptions: defined({
         NoCopy: volume?.nocopy,
         Subpath: volume?.subpath,
-        Labels: external ? undefined : { ...labels, ...volume?.labels, [STACK_LABEL]: this.stack },
-        DriverConfig: (driver ?? Options) === undefined ? undefined : defined({ Name: 'local', Options }),
+        Labels: external ? ofPlugin?.Labels : { ...labels, ...volume?.labels, [STACK_LABEL]: this.stack },
+        DriverConfig: ofPlugin?.DriverConfig ?? DriverConfig,
       }),
     };
   }

@@ -243,7 +243,7 @@ export const PROJECT_VERDICTS: Table<Compose.Project> = {
   }),
   volumes: mapOf<Compose.Volume>({
     ...RESOURCE,
-    driver: honoured('`local`. Others are refused'),
+    driver: honoured('`local`, or a volume plugin of the nodes'),
     driver_opts: YES,
   }),
   secrets: mapOf<Compose.Secret>({

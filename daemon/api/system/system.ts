@@ -85,6 +85,7 @@ function goArch(): string {
 
 async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<Record<string, unknown>> {
   const host = backend.host();
+  const { description } = host;
   const counts = backend.containerCounts();
   const facts = await readProcessFacts();
   const limits = (controller: string): boolean => host.controllers.has(controller);
@@ -98,7 +99,7 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
     Driver: host.storageDriver,
     DriverStatus: [['Balancer', host.balancer]],
     Plugins: {
-      Volume: ['local'],
+      Volume: description.engine.plugins.filter(({ type }) => type === 'Volume').map(({ name }) => name),
       Network: ['bridge', 'host', 'ipvlan', 'macvlan', 'null', 'overlay'],
       Authorization: [],
       Log: LOG_DRIVERS,
@@ -129,7 +130,7 @@ async function infoAnswer(backend: SystemBackend, reply: FastifyReply): Promise<
     OperatingSystem: host.operatingSystem,
     OSVersion: host.osVersion,
     OSType: platform(),
-    Architecture: host.description.platform.architecture,
+    Architecture: description.platform.architecture,
     ...writeRegistries(backend.registries),
     NCPU: cpus().length,
     MemTotal: totalmem(),

@@ -16,6 +16,7 @@ import { ownCopies } from '../access/own_data.ts';
 import { askNode } from '../remote/ask_node.ts';
 import { body, callContext, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
+import { removeVolume } from './remove_volume.ts';
 import type { VolumeBackend } from './volumes.ts';
 
 const MAX_NODES_AT_ONCE = 64;
@@ -69,7 +70,10 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
   app.delete('/skein/volumes/of-stack', async (request, reply) => {
     const query = new Query(request);
     if ((await namesOfStack(query)).Names.includes(query.string('name'))) {
-      await volumes.remove(query.string('name'));
+      await removeVolume({ node, volumes }, query.string('name'), {
+        force: false,
+        signal: callContext(reply).signal,
+      });
     }
     return reply.code(204).send();
   });

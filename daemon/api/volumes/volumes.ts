@@ -1,12 +1,14 @@
 // /volumes: the volumes of this node. /skein/node/volumes has the same calls, and a manager forwards those to `?node=`.
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
+import { LOCAL_DRIVER } from '../../../shared/model/volumes/volume_options.ts';
 import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
 import { judgeNewVolume } from '../access/intents.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { homesElsewhere } from './empty_twins.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
+import { removeVolume } from './remove_volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { isOlderApi } from '../version.ts';
@@ -27,8 +29,10 @@ export function volumeRoutes(
   app.get('/volumes', async (request) => {
     const isShown = listTest(
       new Query(request).filters(),
-      (volume) => volumes.holdersOf(volume.name).length > 0 || isKept(volume),
+      (volume) =>
+        volumes.holdersOf(volume.name).length > 0 || isKept(volume) || volume.driver !== LOCAL_DRIVER,
     );
+    await volumes.plugins.refresh();
     return { Volumes: (await volumes.list()).filter(isShown).map(writeVolume), Warnings: [] };
   });
   app.post('/volumes/create', async (request, reply) => {
@@ -53,9 +57,12 @@ export function volumeRoutes(
       ...(kept.length > 0 && { VolumesKept: kept }),
     };
   });
-  app.get('/volumes/:name', async (request) =>
-    writeVolume(await volumes.inspect(parameter(request, 'name'))),
-  );
+  app.get('/volumes/:name', async (request) => {
+    const name = parameter(request, 'name');
+    // Only a plugin may know it so far.
+    const found = await volumes.inspect(name).catch(() => volumes.plugins.refresh());
+    return writeVolume(found ?? (await volumes.inspect(name)));
+  });
 
   app.put('/volumes/:name', (request) => {
     // Docker changes only cluster volumes, and skein has none.
@@ -71,11 +78,15 @@ export function volumeRoutes(
   });
 
   app.delete('/volumes/:name', async (request, reply) => {
+    const force = new Query(request).boolean('force');
     try {
-      await volumes.remove(parameter(request, 'name'));
+      await removeVolume({ node, volumes }, parameter(request, 'name'), {
+        force,
+        signal: callContext(reply).signal,
+      });
     } catch (error) {
       const isGone = error instanceof SkeinError && error.code === 'volume-not-found';
-      if (!(isGone && new Query(request).boolean('force'))) {
+      if (!(isGone && force)) {
         throw error;
       }
     }

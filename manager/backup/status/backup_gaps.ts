@@ -8,7 +8,7 @@ import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { ImageVolume } from '../../../shared/model/volumes/backup.ts';
 import type { Copy } from '../../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../../shared/model/volumes/volume_options.ts';
+import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import type { UnnamedVolume } from '../../../shared/protocol/backup.ts';
 import { dataUses, nameFor, sourceOf } from '../../../shared/task_data.ts';
@@ -68,7 +68,7 @@ function hasMount({ spec }: Service, target: string): boolean {
 }
 
 function isWritten(mount: Mount): boolean {
-  const { fileSystem } = readVolumeOptions(mount.volume?.driver?.options ?? {});
+  const { fileSystem } = planOfMount(mount);
   return (
     !mount.readOnly && (mount.type === 'bind' || (mount.type === 'volume' && fileSystem?.type !== 'tmpfs'))
   );
@@ -154,8 +154,9 @@ function isHome({ state, storage }: Copy): boolean {
   return state === 'home' && storage === 'local';
 }
 
-function gapOutsideData({ type, source, target, volume }: Mount, nodeId: string): Gap | undefined {
-  const { fileSystem } = readVolumeOptions(volume?.driver?.options ?? {});
+function gapOutsideData(mount: Mount, nodeId: string): Gap | undefined {
+  const { type, source, target } = mount;
+  const { fileSystem } = planOfMount(mount);
   const path = type === 'bind' ? source : fileSystem?.type === 'bind' ? fileSystem.device : undefined;
   if (path !== undefined) {
     const name = cleanTarget(path);

@@ -30,6 +30,7 @@ import type { ReadView } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { invalid, notSupported, precondition } from '../errors.ts';
+import { isMounted } from './plugin_volumes.ts';
 import { resolve, tryResolve } from '../reference.ts';
 
 /** All names go in one transaction, so that a task never has half of its data released. */
@@ -62,13 +63,16 @@ export class HomeCalls {
     return inSlices(clock, withAdvice(sources, found), context.signal);
   }
 
-  async locate({ names }: DataNames, context: CallContext): Promise<DataHomes> {
+  async locate({ names, asksForUse }: DataNames, context: CallContext): Promise<DataHomes> {
     if (names.length > MAX_LOCATED) {
       throw invalid(`name at most ${MAX_LOCATED} volumes or folders`);
     }
     const homesOf = (view: ReadView, name: string) =>
       bindingCopies(view, name).map(({ nodeId, hostname }) => ({ name, nodeId, hostname }));
-    return this.calls.read(context, (view) => ({ homes: names.flatMap((name) => homesOf(view, name)) }));
+    return this.calls.read(context, (view) => ({
+      homes: names.flatMap((name) => homesOf(view, name)),
+      ...(asksForUse && { isMounted: isMounted(view, names) }),
+    }));
   }
 
   release(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease> {

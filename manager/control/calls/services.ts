@@ -24,6 +24,8 @@ import { dataWarnings } from '../../advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { scanService } from '../../store/task_scans.ts';
+import type { HomeSources } from '../../homes/whereabouts.ts';
+import { withPlugins } from './plugin_volumes.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { withPortAddresses } from '../checks/addresses.ts';
@@ -129,7 +131,7 @@ export class ServiceCalls {
   async tryCreate(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun> {
     validateServiceSpec(request.spec);
     return this.simulate(context, (view, now) =>
-      decideCreation(view, request, newId(this.calls.random), now),
+      decideCreation({ view, places: this.places }, request, newId(this.calls.random), now),
     );
   }
 
@@ -137,7 +139,7 @@ export class ServiceCalls {
     if (request.rollback === 'none') {
       validateServiceSpec(request.spec);
     }
-    return this.simulate(context, (view, now) => decideUpdate(view, request, now));
+    return this.simulate(context, (view, now) => decideUpdate({ view, places: this.places }, request, now));
   }
 
   private async simulate(
@@ -180,7 +182,10 @@ interface ServiceWriter {
 /** @param spec a valid one @returns the warnings */
 export function createService(on: ServiceWriter, spec: ServiceSpec, id: string): readonly string[] {
   const { tx, places } = on;
-  const decided = completeOneOff({ view: tx, places }, decideCreation(tx, { spec }, id, tx.now));
+  const decided = completeOneOff(
+    { view: tx, places },
+    decideCreation({ view: tx, places }, { spec }, id, tx.now),
+  );
   const warnings = admit(on, decided);
   tx.create('service', decided.service);
   inheritHomes(tx, decided.service);
@@ -189,7 +194,7 @@ export function createService(on: ServiceWriter, spec: ServiceSpec, id: string):
 
 /** @param request with a valid spec */
 export function updateService(on: ServiceWriter, request: UpdateRequest): ServiceResult {
-  const decided = decideUpdate(on.tx, request, on.tx.now);
+  const decided = decideUpdate({ view: on.tx, places: on.places }, request, on.tx.now);
   const warnings = admit(on, decided);
   // Written even if nothing differs, because clients wait for the next version.
   on.tx.update('service', decided.service);
@@ -214,13 +219,14 @@ function warningsOf(
 }
 
 function decideCreation(
-  view: ReadView,
+  sources: HomeSources,
   request: { readonly spec: ServiceSpec },
   id: string,
   now: number,
 ): ServiceResult {
+  const { view } = sources;
   checkServiceName(view, request.spec.name);
-  const local = withLocalIds(view, withPortAddresses(request.spec).spec);
+  const local = withLocalIds(view, withPortAddresses(withPlugins(sources, request.spec)).spec);
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
@@ -231,7 +237,8 @@ function decideCreation(
   };
 }
 
-function decideUpdate(view: ReadView, request: UpdateRequest, now: number): ServiceResult {
+function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number): ServiceResult {
+  const { view } = sources;
   const service = resolve(view, 'service', request.ref);
   if (service.meta.version !== request.version) {
     throw outOfSequence('service', service.id);
@@ -240,7 +247,11 @@ function decideUpdate(view: ReadView, request: UpdateRequest, now: number): Serv
   const changed = keepingStop(
     request.rollback === 'previous'
       ? rolledBack(view, service, now)
-      : respecified(view, service, keepingLasting(addressed.spec, service.spec)),
+      : respecified(
+          view,
+          service,
+          keepingLasting(withPlugins(sources, addressed.spec, service.spec), service.spec),
+        ),
   );
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];

@@ -17,7 +17,7 @@ import { BACKUP_LABEL, DUMP_LABEL, EXCLUDE_LABEL } from '../../model/volumes/bac
 import { SHARED_WRITES_LABEL, WAIT_LABEL } from '../../model/volumes/volume.ts';
 import {
   LOCAL_DRIVER,
-  readVolumeOptions,
+  planOf,
   serverOf,
   type VolumeFileSystem,
   type VolumeOptions,
@@ -185,7 +185,7 @@ function optionsReach(options: VolumeOptions, scope: Scope): readonly Reach[] {
   if (type.includes('{{') || settled(o, scope.name) === undefined) {
     return [{ text: 'has a template in the options of a volume, which could name anything' }];
   }
-  const { fileSystem } = readVolumeOptions(options);
+  const { fileSystem } = planOf({ options });
   if (fileSystem === undefined || fileSystem.type === 'tmpfs') {
     return [];
   }

@@ -12,6 +12,8 @@ export interface NodeVolume {
   readonly name: string;
   /** Absent: local. */
   readonly storage?: Exclude<Storage, 'local'>;
+  /** The plugin that has it. */
+  readonly plugin?: string;
   /** Epoch ms by the node's clock. */
   readonly createdAt: number;
   /** When a container last began or stopped using it. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readVolumeOptions, serverOf, type VolumeOptions, volumeProblem } from './volume_options.ts';
+import { planOf, serverOf, type VolumeOptions, volumeProblem } from './volume_options.ts';
 
 describe('the options of the local volume driver', () => {
   it.each<readonly [VolumeOptions, string]>([
@@ -22,7 +22,7 @@ describe('the options of the local volume driver', () => {
     expect(volumeProblem('acme/blocks', options)).toBeUndefined();
   });
 
-  it.each<readonly [VolumeOptions, ReturnType<typeof readVolumeOptions>]>([
+  it.each<readonly [VolumeOptions, ReturnType<typeof planOf>]>([
     [{}, { sizeBytes: 0 }],
     [{ size: '1.5g' }, { sizeBytes: 1_610_612_736 }],
     [
@@ -62,7 +62,7 @@ describe('the options of the local volume driver', () => {
     ],
   ])('reads %j', (options, plan) => {
     expect(volumeProblem('', options)).toBeUndefined();
-    expect(readVolumeOptions(options)).toEqual(plan);
+    expect(planOf({ options })).toEqual(plan);
   });
 
   it.each([
@@ -72,7 +72,7 @@ describe('the options of the local volume driver', () => {
     [{ type: 'cifs', device: '//nas/share', o: 'username=a' }, 'nas'],
     [{ type: 'ext4', device: '/dev/sdb1', o: '' }, undefined],
   ])('knows the server of %j', (options, server) => {
-    const { fileSystem } = readVolumeOptions(options);
+    const { fileSystem } = planOf({ options });
     expect(fileSystem && serverOf(fileSystem)).toBe(server);
   });
 
@@ -86,7 +86,7 @@ describe('the options of the local volume driver', () => {
         (type, words, device) => {
           const options = { type, device, o: words.join(',') };
           volumeProblem('local', options);
-          const { fileSystem } = readVolumeOptions(options);
+          const { fileSystem } = planOf({ options });
           const kept = [...(fileSystem?.flags ?? []), ...(fileSystem?.data ?? [])].join(',');
           return words.every((one) => ['', 'defaults'].includes(one) || kept.includes(one));
         },

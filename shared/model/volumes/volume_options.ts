@@ -1,8 +1,11 @@
-// The options of the local volume driver, as Docker's takes them: `type`, `device`, `o` and `size`. Managers and the API
-// check a volume with `volumeProblem` when it is asked for; nodes mount it by what `readVolumeOptions` finds. Pure.
+// What kind of storage a volume is, by its driver and the local driver's options: `type`, `device`, `o` and `size`. Managers
+// and the API check a volume with `volumeProblem` when it is asked for. All other code asks `planOf`. Pure.
+import type { Mount } from '../container.ts';
+import { type Storage, storageOf } from './storage.ts';
+
 export type VolumeOptions = Readonly<Record<string, string>>;
 
-export interface LocalVolumePlan {
+export interface VolumePlan {
   /** Absent: a plain directory of the node. */
   readonly fileSystem?: VolumeFileSystem;
   /** Most that a plain directory may hold; 0 means no limit. */
@@ -18,6 +21,8 @@ export interface VolumeFileSystem {
   readonly flags: readonly string[];
   /** The file system's own options, as `name` or `name=value`. They may hold a password. */
   readonly data: readonly string[];
+  /** The plugin that mounts it. The type is then `plugin`, and the device is known only while it is mounted. */
+  readonly plugin?: string;
 }
 
 export const LOCAL_DRIVER = 'local';
@@ -60,15 +65,28 @@ const UNITS: Readonly<Record<string, number>> = {
 
 /** Why no node could make such a volume, with what to do; undefined when nothing is wrong. */
 export function volumeProblem(driver: string, options: VolumeOptions): string | undefined {
-  if (driver !== LOCAL_DRIVER && driver !== '') {
+  if (pluginOf(driver) !== undefined) {
     // Other drivers check their own options.
     return undefined;
   }
   return namesProblem(options) ?? sizeProblem(options) ?? fileSystemProblem(options);
 }
 
-/** @param options without a problem, see `volumeProblem` */
-export function readVolumeOptions(options: VolumeOptions): LocalVolumePlan {
+/** Undefined for the local driver. To Docker, `latest` is the same as no tag. */
+export function pluginOf(driver = ''): string | undefined {
+  return driver === '' || driver === LOCAL_DRIVER ? undefined : driver.replace(/:latest$/, '');
+}
+
+/** @param volume without a problem, see `volumeProblem`. The options of a plugin mean nothing to skein. */
+export function planOf(volume: {
+  readonly driver?: string | undefined;
+  readonly options: VolumeOptions;
+}): VolumePlan {
+  const { driver, options } = volume;
+  const plugin = pluginOf(driver);
+  if (plugin !== undefined) {
+    return { fileSystem: { type: 'plugin', device: '', flags: [], data: [], plugin }, sizeBytes: 0 };
+  }
   const sizeBytes = parseSize(options['size'] ?? '') ?? 0;
   const fileSystem = readFileSystem(options);
   if (fileSystem === undefined) {
@@ -79,9 +97,16 @@ export function readVolumeOptions(options: VolumeOptions): LocalVolumePlan {
   return { fileSystem: { ...fileSystem, data: [...fileSystem.data, ...size] }, sizeBytes: 0 };
 }
 
-/** True when the data lies on the node itself, so that no other node has it. */
-export function isPlainVolume(driver: string, options: VolumeOptions): boolean {
-  return (driver === LOCAL_DRIVER || driver === '') && options['type'] === undefined;
+export function planOfMount({ volume }: Pick<Mount, 'volume'>): VolumePlan {
+  return planOf({ driver: volume?.driver?.name, options: volume?.driver?.options ?? {} });
+}
+
+/** A bind counts as local here. Only its node knows what its folder is. */
+export function storageOfPlan({ fileSystem }: VolumePlan): Storage {
+  if (fileSystem?.plugin !== undefined) {
+    return 'shared';
+  }
+  return fileSystem?.type === 'tmpfs' ? 'none' : storageOf(fileSystem?.type ?? '');
 }
 
 /** Server that a network file system is mounted from, as the user wrote it; undefined for others. */

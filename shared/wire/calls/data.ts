@@ -47,14 +47,15 @@ export const listDataRequest = bytesCodec(
 
 export const dataNames = bytesCodec(
   messages.message('DataNames'),
-  ({ names }: DataNames) => ({ names: [...names] }),
-  ({ names }): DataNames => ({ names }),
+  ({ names, asksForUse = false }: DataNames) => ({ names: [...names], asksForUse }),
+  ({ names, asksForUse }): DataNames => ({ names, ...(asksForUse && { asksForUse }) }),
 );
 
 export const dataHomes = bytesCodec(
   messages.message('DataHomes'),
-  ({ homes }: DataHomes) => ({ homes: [...homes] }),
-  ({ homes }): DataHomes => ({
+  ({ homes, isMounted }: DataHomes) => ({ homes: [...homes], isMounted }),
+  ({ homes, isMounted }): DataHomes => ({
+    ...(isMounted !== undefined && { isMounted }),
     homes: homes.map(({ name, nodeId, hostname }) => ({ name, nodeId, hostname })),
   }),
 );

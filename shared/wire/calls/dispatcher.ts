@@ -210,9 +210,10 @@ function decodeVolumes({
 }
 
 function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
-  const { name, createdAt, usedAt, storage, isDatabase, unlisted } = volume;
+  const { name, createdAt, usedAt, storage, isDatabase, unlisted, plugin } = volume;
   return {
     isDatabase,
+    plugin,
     name,
     createdAtUs: encodeTime(createdAt),
     usedAtUs: encodeTime(usedAt),
@@ -228,6 +229,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     createdAt: decodeTime(wire.createdAtUs, 'NodeVolume.created_at'),
     usedAt: decodeTime(wire.usedAtUs, 'NodeVolume.used_at'),
     ...(storage !== 'local' && { storage }),
+    ...(wire.plugin !== undefined && { plugin: wire.plugin }),
     ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
     ...(wire.unlisted && { unlisted: { taskId: wire.unlisted.taskId, target: wire.unlisted.target } }),
   };

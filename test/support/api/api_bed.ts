@@ -187,6 +187,10 @@ export class SimulatedNode implements NodeBackend {
     return Promise.resolve(this.networkReports);
   }
 
+  async isMounted(): Promise<boolean> {
+    return false;
+  }
+
   async homesOf(names: readonly string[], signal: AbortSignal): Promise<readonly DataHome[]> {
     return (await this.api.locateData({ names }, { peer: { kind: 'local' }, signal })).homes;
   }

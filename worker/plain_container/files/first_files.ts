@@ -2,6 +2,7 @@
 // Volumes that must be mounted first, and parts of volumes, are filled by the first start.
 import { lstat, mkdir } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
+import { planOf } from '../../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { ImageConfig } from '../../image/api.ts';
 import { removeTree } from '../../kernel/files/remove_tree.ts';
@@ -58,10 +59,10 @@ async function emptyVolumes(on: Dependencies, { id, config }: ContainerRecord, i
   const found = [];
   for (const { type, source, target, volume } of declaredMounts(config.spec, imageVolumes(config, image))) {
     if (type === 'volume' && volume?.noCopy !== true && volume?.subpath === undefined) {
-      const { name, mountpoint, options } = await on.volumes.inspect(
+      const { name, mountpoint, driver, options } = await on.volumes.inspect(
         source || anonymousVolumeName(id, target),
       );
-      if (options['device'] === undefined && (await isEmpty(mountpoint))) {
+      if (planOf({ driver, options }).fileSystem === undefined && (await isEmpty(mountpoint))) {
         found.push({ name, mountpoint, target });
       }
     }

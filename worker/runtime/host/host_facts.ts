@@ -143,6 +143,7 @@ export function describeHost(
     readonly generic: readonly GenericResource[];
     readonly trustRootPem: string;
     readonly networks: readonly string[];
+    readonly volumePlugins: readonly string[];
   },
 ): NodeDescription {
   return {
@@ -155,7 +156,7 @@ export function describeHost(
       plugins: [
         ...LOG_DRIVERS.map((name) => ({ type: 'Log', name })),
         ...['bridge', 'host', 'ipvlan', 'macvlan', 'overlay'].map((name) => ({ type: 'Network', name })),
-        { type: 'Volume', name: 'local' },
+        ...['local', ...options.volumePlugins].map((name) => ({ type: 'Volume', name })),
         ...FEATURE_PLUGINS,
       ],
     },

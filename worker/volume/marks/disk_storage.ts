@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '../../../shared/log.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
-import { readVolumeOptions } from '../../../shared/model/volumes/volume_options.ts';
+import { planOf } from '../../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
@@ -130,5 +130,5 @@ function kindOfData(name: string): string {
 }
 
 function hasFileSystem(volume: LocalVolume | undefined): boolean {
-  return readVolumeOptions(volume?.options ?? {}).fileSystem !== undefined;
+  return volume !== undefined && planOf(volume).fileSystem !== undefined;
 }

@@ -16,7 +16,7 @@ export function readVolume(json: Fields, newName: () => string): CreateVolume {
   const labels = limitedLabels(json.stringMap('Labels'));
   return {
     name: name === '' ? newName() : name,
-    driver: json.string('Driver') || 'local',
+    driver: json.string('Driver'),
     labels: name === '' ? { ...labels, [ANONYMOUS_LABEL]: '' } : labels,
     options: json.stringMap('DriverOpts'),
   };

@@ -4,8 +4,12 @@ import type { DataHome as _skein_v1_DataHome, DataHome__Output as _skein_v1_Data
 
 export interface DataHomes {
   'homes'?: (_skein_v1_DataHome)[];
+  'isMounted'?: (boolean);
+  '_isMounted'?: "isMounted";
 }
 
 export interface DataHomes__Output {
   'homes': (_skein_v1_DataHome__Output)[];
+  'isMounted'?: (boolean);
+  '_isMounted'?: "isMounted";
 }

@@ -3,8 +3,10 @@
 
 export interface DataNames {
   'names'?: (string)[];
+  'asksForUse'?: (boolean);
 }
 
 export interface DataNames__Output {
   'names': (string)[];
+  'asksForUse': (boolean);
 }

@@ -11,8 +11,10 @@ export interface NodeVolume {
   'storage'?: (_skein_v1_Storage);
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount | null);
+  'plugin'?: (string);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
+  '_plugin'?: "plugin";
 }
 
 export interface NodeVolume__Output {
@@ -22,6 +24,8 @@ export interface NodeVolume__Output {
   'storage': (_skein_v1_Storage__Output);
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount__Output | null);
+  'plugin'?: (string);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
+  '_plugin'?: "plugin";
 }
