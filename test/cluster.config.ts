@@ -92,6 +92,7 @@ const PAIRED = files([
   'update',
   'upgrade',
   'volume_move',
+  'volume_plugins',
   'volumes',
 ]).concat('test/compat/**/*.test.ts');
 /** Each keeps one processor busy. So they run beside each other, and beside no cluster under faults. */

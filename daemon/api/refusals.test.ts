@@ -60,8 +60,8 @@ describe('wrong requests', () => {
     ['POST /containers/create', '{"Image":"nowhere:1"}', /^404 No such image: nowhere:1$/],
     [
       'POST /containers/create',
-      '{"Image":"a","HostConfig":{"VolumeDriver":"x"}}',
-      /^501 .*HostConfig.VolumeDriver "x"$/,
+      '{"Image":"a","HostConfig":{"Isolation":"x"}}',
+      /^501 .*HostConfig.Isolation "x"$/,
     ],
     ['POST /containers/create?name=a/b', '{"Image":"nowhere:1"}', /^400 Invalid container name \(a\/b\)/],
     ['POST /containers/a/attach', undefined, /^404 No such container: a$/],

@@ -36,6 +36,7 @@ import {
 import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../advice/words/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
+import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import type { ReadView } from '../store/api.ts';
 import { obstacleOn } from './backup_plan.ts';
 import { groupHomes } from './groups.ts';
@@ -250,7 +251,7 @@ function describe(view: ReadView, name: string, home: Site | undefined): Restore
     ...(advised?.isOwn && { advisedAt: advised.time }),
     ...(record && wasLost && { advice: adviceWithoutFiles(view, record) }),
     labels: volume?.labels ?? {},
-    options: volume?.driver?.options ?? {},
+    options: pluginOf(volume?.driver?.name) === undefined ? (volume?.driver?.options ?? {}) : {},
   };
 }
 

@@ -83,6 +83,8 @@ export interface ContainerConfig {
   readonly imageMounts?: readonly ImageMount[];
   /** The image's entrypoint was cleared. `spec.command` is what clients know as `Cmd`. */
   readonly hasNoEntrypoint?: boolean;
+  /** Of `--volume-driver`. The mounts that it applies to have it too. */
+  readonly volumeDriver?: string;
   /** The client's `--cidfile`. It is only shown. */
   readonly idFile?: string;
   /** It runs a step of a build. It gets none of the image's volumes, because what it writes there belongs into the layer. */

@@ -25,6 +25,8 @@ export interface HostMount {
   readonly below?: 'writable' | 'read-only';
   /** Of a subpath: the mountpoint of its volume. Such a source must be mounted through `SubpathPins`. */
   readonly volumeRoot?: string;
+  /** Of a volume that a plugin has. It is only shown. */
+  readonly plugin?: string;
   /** Set by `SubpathPins`, whose private path is the source then: the real path of what it pinned. */
   readonly pinnedFrom?: string;
   /** Creates the source as a directory if nothing is there. */

@@ -51,8 +51,8 @@ export async function foreseeMounts(
     if (mount.type === 'bind') {
       foreseen.push(bindMount(mount));
     } else if (mount.type === 'volume') {
-      const { mountpoint } = await makeVolume(volumes, containerId, mount);
-      foreseen.push(volumeAt(join(mountpoint, mount.volume?.subpath ?? ''), mount));
+      const volume = await makeVolume(volumes, containerId, mount);
+      foreseen.push(volumeAt(volume, join(volume.mountpoint, mount.volume?.subpath ?? ''), mount));
     }
   }
   return foreseen;
@@ -145,7 +145,7 @@ async function volumeMount(
     await access(source).catch(() => Promise.reject(subpathMissing(name, subpath)));
   }
   return {
-    ...volumeAt(source, mount),
+    ...volumeAt(volume, source, mount),
     ...(source !== volume.mountpoint && { volumeRoot: volume.mountpoint }),
     ...(!(mount.volume?.noCopy ?? false) && {
       fill: (directory: string) => volumes.copyUp(name, source, directory, signal),
@@ -169,6 +169,7 @@ export async function makeVolume(volumes: LocalVolumes, containerId: Id, mount: 
   return volume;
 }
 
-function volumeAt(source: string, { target, readOnly }: Mount): HostMount {
-  return { source, target, readOnly, propagation: 'rprivate', recursive: true };
+function volumeAt({ driver }: LocalVolume, source: string, { target, readOnly }: Mount): HostMount {
+  const plugin = pluginOf(driver);
+  return { source, target, readOnly, propagation: 'rprivate', recursive: true, ...(plugin && { plugin }) };
 }

@@ -48,10 +48,13 @@ export function badVolume(message: string): SkeinError {
 }
 
 export function driverMissing(name: string, folder = 'the folder of plugins'): SkeinError {
+  const advice = /[/:]/.test(name)
+    ? 'skein runs no managed plugins. Run its program on the host, and name its socket as the driver'
+    : `start a plugin that listens on ${name}.sock in ${folder}`;
   return new SkeinError(
     'not-found',
     'volume-driver-missing',
-    `volume driver "${name}" is not installed: start a plugin that listens on ${name}.sock in ${folder}`,
+    `volume driver "${name}" is not installed: ${advice}`,
   );
 }
 

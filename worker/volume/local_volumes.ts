@@ -427,12 +427,12 @@ export class LocalVolumes {
 
   private async requireUnused(name: string): Promise<void> {
     await this.mounts.idle(name);
+    // Deleting the volume would delete the files of anything that is mounted in it.
+    const points = await mountsBelow(join(this.directory, name));
     const users = this.holdersOf(name);
     if (users.length > 0) {
       throw volumeInUse(name, users);
     }
-    // Deleting the volume would delete the files of anything that is mounted in it.
-    const points = await mountsBelow(join(this.directory, name));
     if (points.length > 0) {
       throw volumeInUse(name, [`something is mounted on ${points.join(', ')}`]);
     }

@@ -83,6 +83,13 @@ export class DataMoveCalls {
 
   /** The same request again finds the move that runs. */
   private moveOne(tx: WriteTransaction, { name, from, to, author }: MoveDataRequest): Move {
+    const plugin =
+      bindingCopies(tx, name).length === 0 ? this.dependencies.volumes.pluginOf(name) : undefined;
+    if (plugin !== undefined) {
+      throw precondition(
+        `skein does not move volume ${name}, because the plugin ${plugin} has its data. Its services may run on any node with that plugin: choose one by a constraint`,
+      );
+    }
     const source = homeOf(tx, name, from);
     const target = to === '' ? undefined : siteOf(tx, resolve(tx, 'node', to).id);
     const running = activeMoveOf(tx, name);

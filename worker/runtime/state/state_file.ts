@@ -156,6 +156,7 @@ function mount(value: unknown): readonly HostMount[] {
           readOnly: fields['readOnly'] === true,
           propagation,
           recursive: fields['recursive'] === true,
+          ...(typeof fields['plugin'] === 'string' && { plugin: fields['plugin'] }),
         },
       ];
 }

@@ -9,7 +9,7 @@ import { logDriverMistake, parseLogFlag, withNodeDefault } from '../../../../sha
 import type { LogDriver } from '../../../../shared/model/cluster.ts';
 import type { ContainerSpec, Mount, Privileges } from '../../../../shared/model/container.ts';
 import type { ResourceRequirements } from '../../../../shared/model/placement/resources.ts';
-import { volumeProblem } from '../../../../shared/model/volumes/volume_options.ts';
+import { pluginOf, volumeProblem } from '../../../../shared/model/volumes/volume_options.ts';
 import { cleanTarget, mountTargetProblem } from '../../../../shared/mount_target.ts';
 import type {
   ContainerConfig,
@@ -52,6 +52,7 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
   const limits = readHostLimits(host);
   const volumesFrom = host.strings('VolumesFrom');
   const imageMounts = host.objects('Mounts').filter(isImageMount).map(readImageMount);
+  const volumeDriver = host.string('VolumeDriver');
   const idFile = host.string('ContainerIDFile');
   const config: ContainerConfig = {
     spec,
@@ -79,6 +80,7 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
     ...(limits !== undefined && { limits }),
     ...(volumesFrom.length > 0 && { volumesFrom }),
     ...(imageMounts.length > 0 && { imageMounts }),
+    ...(volumeDriver !== '' && { volumeDriver }),
     ...(idFile !== '' && { idFile }),
     ...(clearsEntrypoint(json) && { hasNoEntrypoint: true }),
   };
@@ -217,7 +219,8 @@ function readMounts(json: Fields, host: Fields): readonly Mount[] {
     .filter((mount) => !isImageMount(mount))
     .map((mount) => readMount(mount, true));
   const images = host.objects('Mounts').filter(isImageMount).map(readImageMount);
-  const binds = host.strings('Binds').map(bindMount);
+  const plugin = pluginOf(host.string('VolumeDriver'));
+  const binds = host.strings('Binds').map((text) => withPlugin(bindMount(text), plugin));
   const tmpfs = Object.entries(host.stringMap('Tmpfs')).map(([target, options]) =>
     tmpfsMount(target, options),
   );
@@ -235,8 +238,14 @@ function readMounts(json: Fields, host: Fields): readonly Mount[] {
     .filter((target) => !taken.has(cleanTarget(target)));
   return [
     ...all,
-    ...anonymous.map((target) => ({ type: 'volume' as const, source: '', target, readOnly: false })),
+    ...anonymous.map((target) => withPlugin({ type: 'volume', source: '', target, readOnly: false }, plugin)),
   ];
+}
+
+function withPlugin(mount: Mount, name: string | undefined): Mount {
+  return name === undefined || mount.type !== 'volume'
+    ? mount
+    : { ...mount, volume: { noCopy: false, labels: {}, ...mount.volume, driver: { name, options: {} } } };
 }
 
 /** Docker's `name:address`, as /etc/hosts has it. */

@@ -17,7 +17,7 @@ export function writeMountPoints({ record }: ContainerView): readonly unknown[] 
       const volume = asked?.type === 'bind' ? undefined : VOLUME_DATA.exec(mount.source)?.[1];
       return {
         Type: volume === undefined ? 'bind' : 'volume',
-        ...(volume !== undefined && { Name: volume, Driver: 'local' }),
+        ...(volume !== undefined && { Name: volume, Driver: mount.plugin ?? 'local' }),
         Source: mount.source,
         Destination: cleanTarget(mount.target),
         Mode: modes.get(mount.target) ?? '',

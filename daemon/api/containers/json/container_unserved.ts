@@ -35,7 +35,6 @@ const FIXED = [
 /** Values that mean the default, besides the empty ones. */
 const DEFAULTS: Readonly<Record<string, readonly unknown[]>> = {
   Isolation: ['default'],
-  VolumeDriver: ['local'],
 };
 
 /** @throws SkeinError `not-implemented` */

@@ -190,7 +190,7 @@ function writeHostConfig(
     PortBindings: portBindings(config.ports, askedPort, ''),
     RestartPolicy: { Name: restart.name, MaximumRetryCount: restart.maximumRetryCount },
     AutoRemove: config.autoRemove,
-    VolumeDriver: '',
+    VolumeDriver: config.volumeDriver ?? '',
     ConsoleSize: [config.consoleSize?.height ?? 0, config.consoleSize?.width ?? 0],
     CapAdd: listOrNothing(spec.capabilityAdd) ?? null,
     CapDrop: listOrNothing(spec.capabilityDrop) ?? null,
