@@ -114,6 +114,7 @@ export function clusterSpec(settings: ClusterSettings): ClusterSpec {
       ...(settings.externalCas && { externalCas: settings.externalCas }),
     },
     encryption: { autoLockManagers: settings.autoLockManagers ?? base.encryption.autoLockManagers },
+    taskDefaults: settings.logDriver === undefined ? base.taskDefaults : { logDriver: settings.logDriver },
   };
 }
 

@@ -1,7 +1,7 @@
 // The protocol between skeind and its manager process: one JSON line in, JSON lines out. The manager ends when its
 // standard input closes, so it never outlives its daemon.
 import type { ErrorKind } from '../errors.ts';
-import type { ExternalCa, SigningCa } from '../model/cluster.ts';
+import type { ExternalCa, LogDriver, SigningCa } from '../model/cluster.ts';
 import type { Id } from '../model/meta.ts';
 import type { NodeAvailability, NodeDescription } from '../model/node.ts';
 import type { LogLevel } from '../log.ts';
@@ -75,6 +75,8 @@ export interface ClusterSettings {
   readonly signingCa?: SigningCa;
   readonly externalCas?: readonly ExternalCa[];
   readonly autoLockManagers?: boolean;
+  /** Of tasks that name none. */
+  readonly logDriver?: LogDriver;
 }
 
 export interface ManagerConfig {

@@ -14,6 +14,7 @@ import { PARAMETERS } from './dockerd/parameters.ts';
 import { IMAGE, Player } from './dockerd/player.ts';
 import { QUERY_SCENARIOS, REGISTRY } from './dockerd/queries.ts';
 import { serveRegistry } from './dockerd/registry.ts';
+import { SENT_SCENARIOS } from './dockerd/sent/play.ts';
 import { STATE_SCENARIOS } from './dockerd/states.ts';
 import { SWARM_SCENARIOS } from './dockerd/swarm.ts';
 
@@ -24,6 +25,7 @@ const SCENARIOS = {
   ...NETWORK_SCENARIOS,
   ...QUERY_SCENARIOS,
   ...SWARM_SCENARIOS,
+  ...SENT_SCENARIOS,
 };
 const isPlayed = process.env['SKEIN_LONG_TESTS'] === '1' && (await dockerdVersion()) !== undefined;
 

@@ -44,6 +44,14 @@ export interface ImageMount {
   readonly subpath: string;
 }
 
+/** Parts of the client's request, under Docker's names. They are only shown. */
+export interface AsSent {
+  readonly config: Readonly<Record<string, unknown>>;
+  readonly host: Readonly<Record<string, unknown>>;
+  /** The targets in `Config.Volumes`. */
+  readonly volumes: readonly string[];
+}
+
 export interface ContainerConfig {
   readonly spec: ContainerSpec;
   readonly resources: ResourceRequirements | undefined;
@@ -87,6 +95,8 @@ export interface ContainerConfig {
   readonly volumeDriver?: string;
   /** The client's `--cidfile`. It is only shown. */
   readonly idFile?: string;
+  /** Absent in containers of tasks, and in those of releases before 1.2.0. */
+  readonly asSent?: AsSent;
   /** It runs a step of a build. It gets none of the image's volumes, because what it writes there belongs into the layer. */
   readonly isBuildStep?: boolean;
 }

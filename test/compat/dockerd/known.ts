@@ -15,8 +15,8 @@ export const KNOWN: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   'wrong queries': [/(?:tail=x|^events .*other.*|\/tag\?) status: 200 => 400$/],
   'options in `inspect`': [
-    /shown\.(?:Config\.(?:Env|WorkingDir|ExposedPorts)|HostConfig\.(?:SecurityOpt|Isolation|VolumeDriver|Cgroup|CpuCount|KernelMemoryTCP|LogConfig\.Config))\b/,
-    /(?:"host".* shown\.HostConfig\.PortBindings|"volume","Target.* shown\.HostConfig\.Mounts|full\/json body\.Config\.Env):/,
+    /shown\.(?:Config\.ExposedPorts|HostConfig\.(?:Cgroup|CpuCount|KernelMemoryTCP|LogConfig\.Config))\b/,
+    /"host".* shown\.HostConfig\.PortBindings:/,
   ],
   'ignored options': [
     /(?:Kernel\w+|Cgroup|CpuCount|Ulimits|cache-disabled)".*warns: false => true$/,

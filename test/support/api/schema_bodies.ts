@@ -106,6 +106,16 @@ function someFields(properties: Readonly<Record<string, Schema>>, depth: number)
   return fc.array(field, { maxLength: 3 }).map((entries) => Object.fromEntries(entries));
 }
 
+/** The path of each value that an object of this definition can have. Lists add nothing to a path, and maps end it. */
+export function fieldsOf(definition: string): readonly string[] {
+  const below = (schema: Schema): readonly string[] => {
+    const { items, properties = {} } = resolved(schema);
+    const paths = Object.entries(properties).flatMap(([name, one]) => below(one).map((rest) => `.${name}${rest}`));
+    return items === undefined ? (paths.length === 0 ? [''] : paths) : below(items);
+  };
+  return below({ $ref: `#/definitions/${definition}` }).map((path) => path.slice(1));
+}
+
 /** A few fields at a time, so that many bodies are right. */
 export function bodiesOf(definition: string): Arbitrary<object> {
   return someFields(resolved({ $ref: `#/definitions/${definition}` }).properties ?? {}, 0);

@@ -17,6 +17,7 @@ import type {
   ContainerRestartPolicy,
 } from '../../../../worker/plain_container/api.ts';
 import { readHealthcheck, readMount } from '../../swarm/json/container.ts';
+import { readAsSent } from './as_sent.ts';
 import { bindMount, tmpfsMount } from './container_binds.ts';
 import { isImageMount, readImageMount } from './container_mounts.ts';
 import { readExposedPorts, readNetworking, readPorts } from './container_network.ts';
@@ -85,7 +86,7 @@ export function readContainerConfig(json: Fields, defaultLogDriver?: LogDriver):
     ...(clearsEntrypoint(json) && { hasNoEntrypoint: true }),
   };
   refuseConflicts(config, options);
-  return config;
+  return { ...config, asSent: readAsSent(json, config) };
 }
 
 /** `[height, width]`. Zeros, and anything else that clients send, mean no size. */

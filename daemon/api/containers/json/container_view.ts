@@ -1,4 +1,5 @@
 // A plain container in the Engine API's JSON: GET /containers/{id}/json.
+import { posix } from 'node:path';
 import type { Healthcheck } from '../../../../shared/model/container.ts';
 import { type ContainerConfig, type ContainerView, isUp } from '../../../../worker/plain_container/api.ts';
 import { exposedPorts, portKey } from '../../../../worker/plain_container/exposed_ports.ts';
@@ -64,10 +65,10 @@ export function writeContainer(
     ProcessLabel: '',
     AppArmorProfile: confinement.appArmor ? profileOf(config) : '',
     ExecIDs: null,
-    HostConfig: { ...writeHostConfig(config, confinement), Links: writeLinks(record) ?? null },
+    HostConfig: { ...writeHostConfig(config, confinement), ...config.asSent?.host, Links: writeLinks(record) ?? null },
     GraphDriver: { Name: 'overlay2', Data: {} },
     Mounts: writeMountPoints(view),
-    Config: writeConfig(view, image),
+    Config: { ...writeConfig(view, image), ...writeSentConfig(config, image) },
     NetworkSettings: writeNetworkSettings(view, image, subnetsOf),
   };
 }
@@ -104,7 +105,22 @@ function writeHealth({ status, failingStreak, probes }: HealthReport): Record<st
   };
 }
 
-function writeConfig({ record }: ContainerView, image: ImageConfig | undefined): Record<string, unknown> {
+/** As in dockerd, the image adds the variables and volumes that the client has not named. */
+function writeSentConfig({ spec, asSent }: ContainerConfig, image: ImageConfig | undefined): object {
+  const nameOf = (line: string) => line.split('=', 1)[0];
+  const named = new Set(spec.env.map(nameOf));
+  return {
+    Env: [...spec.env, ...(image?.env ?? []).filter((line) => !named.has(nameOf(line)))],
+    ...(asSent && { ...asSent.config, Volumes: writeVolumes([...asSent.volumes, ...(image?.volumes ?? [])]) }),
+  };
+}
+
+function writeVolumes(targets: readonly string[]): object | null {
+  return targets.length === 0 ? null : Object.fromEntries(targets.map((target) => [target, {}]));
+}
+
+/** What the container runs with, which an image of it inherits. */
+export function writeConfig({ record }: ContainerView, image: ImageConfig | undefined): Record<string, unknown> {
   const { id, config } = record;
   const { spec, attach } = config;
   const hostname = spec.hostname ?? shortId(id);
@@ -123,16 +139,12 @@ function writeConfig({ record }: ContainerView, image: ImageConfig | undefined):
     Tty: spec.tty,
     OpenStdin: spec.openStdin,
     StdinOnce: config.stdinOnce,
-    Env: [
-      ...env.filter((line) => !/^(?:HOSTNAME|HOME|TERM)=/.test(line) || given.includes(line)),
-      // A bare name takes a variable of the image away.
-      ...(image === undefined ? [] : spec.env.filter((line) => !line.includes('='))),
-    ],
+    Env: env.filter((line) => !/^(?:HOSTNAME|HOME|TERM)=/.test(line) || given.includes(line)),
     ...writeCommand(config, image),
     Healthcheck: writeCheck(spec.healthcheck, image?.healthcheck),
     Image: spec.image,
-    Volumes: volumes.length === 0 ? null : Object.fromEntries(volumes.map((target) => [target, {}])),
-    WorkingDir: spec.dir ?? image?.workingDir ?? '',
+    Volumes: writeVolumes(volumes),
+    WorkingDir: spec.dir === undefined ? (image?.workingDir ?? '') : posix.resolve('/', spec.dir),
     OnBuild: null,
     Labels: { ...image?.labels, ...spec.labels },
     StopSignal: spec.stopSignal ?? (image?.stopSignal || undefined),

@@ -1,7 +1,7 @@
 // The run-time defaults of an image that is made from a container: those of the container, changed by the request.
 import type { ImageConfig } from '../../../../worker/image/api.ts';
 import type { ContainerView } from '../../../../worker/plain_container/api.ts';
-import { writeContainer } from '../../containers/json/container_view.ts';
+import { writeConfig } from '../../containers/json/container_view.ts';
 import type { Fields } from '../../fields.ts';
 
 interface Section {
@@ -15,7 +15,7 @@ const MAPS = ['ExposedPorts', 'Volumes', 'Labels'] as const;
 
 /** @param body Docker's ContainerConfig. Empty for the docker command */
 export function commitConfig(view: ContainerView, image: ImageConfig | undefined, body: Fields): Section {
-  const own = section(writeContainer(view, image)['Config']);
+  const own = writeConfig(view, image);
   const asked = {
     ...Object.fromEntries(TEXTS.map((name) => [name, body.string(name)])),
     ...Object.fromEntries(LISTS.map((name) => [name, body.stringOrStrings(name)])),

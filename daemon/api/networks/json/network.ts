@@ -1,7 +1,7 @@
 // Networks between the Engine API's JSON and the model.
 import { limitedLabels } from '../../../../shared/container/labels.ts';
 import { notImplemented } from '../../errors.ts';
-import type { Network, NetworkSpec } from '../../../../shared/model/networks/network.ts';
+import type { IpamConfig, Network, NetworkSpec } from '../../../../shared/model/networks/network.ts';
 import type { Service } from '../../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../../shared/model/task.ts';
 import { compact, type Fields, mapOrNothing, textOrNothing, timestamp } from '../../fields.ts';
@@ -63,6 +63,7 @@ export function readNetworkSpec(json: Fields): NetworkSpec {
 /** The form of `GET /networks`. */
 export function writeNetwork(network: Network): Record<string, unknown> {
   const { spec } = network;
+  const isAllocated = spec.driver === 'overlay' && network.subnets.length > 0;
   return compact({
     Name: spec.name,
     Id: network.id,
@@ -74,9 +75,7 @@ export function writeNetwork(network: Network): Record<string, unknown> {
     IPAM: {
       Driver: spec.ipam.driver,
       Options: mapOrNothing(spec.ipam.options) ?? null,
-      Config: (spec.driver === 'overlay' ? network.subnets : spec.ipam.configs).map((item) =>
-        compact({ Subnet: item.subnet, IPRange: item.range, Gateway: item.gateway }),
-      ),
+      Config: writeIpamConfigs(spec, isAllocated ? network.subnets : spec.ipam.configs),
     },
     Internal: spec.internal,
     Attachable: spec.attachable,
@@ -93,6 +92,21 @@ export function writeNetwork(network: Network): Record<string, unknown> {
     Labels: spec.labels,
     ...(network.allocationError !== undefined && { Status: { AllocationError: network.allocationError } }),
   });
+}
+
+/** @param subnets as they were allocated, or those of the spec */
+export function writeIpamConfigs(
+  { ipam }: NetworkSpec,
+  subnets: readonly Omit<IpamConfig, 'auxAddresses'>[],
+): readonly object[] {
+  return subnets.map(({ subnet, range, gateway }) =>
+    compact({
+      Subnet: subnet,
+      IPRange: range,
+      Gateway: gateway,
+      AuxiliaryAddresses: mapOrNothing(ipam.configs.find((one) => one.subnet === subnet)?.auxAddresses ?? {}),
+    }),
+  );
 }
 
 /** `verbose` adds who is reachable on the network, by service. */

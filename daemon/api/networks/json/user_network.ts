@@ -6,7 +6,8 @@ import { taskMac } from '../../../../worker/network/desired/addressing.ts';
 import type { ConfigUse, NetworkMember, UserNetwork } from '../../../../worker/user_network/api.ts';
 import { unservedOption } from '../../../../worker/user_network/options.ts';
 import { notImplemented } from '../../errors.ts';
-import { compact, type Fields, mapOrNothing, timestamp } from '../../fields.ts';
+import { type Fields, mapOrNothing, timestamp } from '../../fields.ts';
+import { writeIpamConfigs } from './network.ts';
 
 /** The settings of one network for others: `ConfigOnly` and `ConfigFrom`. */
 export function readConfigUse(json: Fields): ConfigUse {
@@ -52,15 +53,7 @@ export function writeUserNetwork(
     IPAM: {
       Driver: spec.ipam.driver,
       Options: mapOrNothing(spec.ipam.options) ?? null,
-      Config: (configOnly === true ? spec.ipam.configs : subnets).map(({ subnet, range, gateway }) => {
-        const auxiliary = spec.ipam.configs.find((config) => config.subnet === subnet)?.auxAddresses ?? {};
-        return compact({
-          Subnet: subnet,
-          IPRange: range,
-          Gateway: gateway,
-          AuxiliaryAddresses: mapOrNothing(auxiliary),
-        });
-      }),
+      Config: writeIpamConfigs(spec, configOnly === true ? spec.ipam.configs : subnets),
     },
     Internal: spec.internal,
     Attachable: spec.attachable,

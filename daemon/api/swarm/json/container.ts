@@ -113,6 +113,9 @@ function refuseUnservedMount(json: Fields, hasTmpfsOptions: boolean): void {
   if (['image', 'cluster', 'npipe'].includes(type)) {
     throw notImplemented(`mounts of type ${type}${type === 'image' ? ' in a service' : ''}`);
   }
+  if (json.section('ImageOptions').string('Subpath') !== '') {
+    throw notImplemented('ImageOptions of a mount that is not of type image: leave them out');
+  }
   if (!hasTmpfsOptions && json.section('TmpfsOptions').has('Options')) {
     throw notImplemented('TmpfsOptions.Options');
   }

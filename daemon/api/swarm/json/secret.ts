@@ -27,6 +27,9 @@ export function readConfigSpec(json: Fields): ConfigSpec {
 function readDataSpec(json: Fields): SecretSpec {
   refuseHidden(json.stringMap('Labels'));
   const templating = json.object('Templating');
+  if (Object.keys(templating?.stringMap('Options') ?? {}).length > 0) {
+    throw notImplemented('Templating.Options, because the driver golang has none: leave them out');
+  }
   return {
     name: json.string('Name'),
     labels: json.stringMap('Labels'),

@@ -1,12 +1,14 @@
 // The cluster, and the requests that make, join and change one, between the Engine API's JSON and the model.
 import type { AcmeKeys } from '../../../../shared/model/certificate.ts';
 import { SkeinError } from '../../../../shared/errors.ts';
+import { logDriverMistake } from '../../../../shared/logging/log_driver.ts';
 import { refuseHidden } from '../../access/sent_back.ts';
 import { notImplemented } from '../../errors.ts';
 import {
   type Cluster,
   type ClusterSpec,
   type ExternalCa,
+  type LogDriver,
   type SigningCa,
   trustedRoots,
 } from '../../../../shared/model/cluster.ts';
@@ -58,6 +60,11 @@ function readInitSpec(json: Fields): InitRequest['spec'] {
   }
   const nodeCertExpiryMs = ca.optionalDurationMs('NodeCertExpiry');
   const autoLockManagers = json.section('EncryptionConfig').optionalBoolean('AutoLockManagers');
+  const logDriver = readTaskLogDriver(json);
+  const mistake = logDriver && logDriverMistake(logDriver);
+  if (mistake !== undefined) {
+    throw new SkeinError('invalid', 'bad-field', `invalid Spec.TaskDefaults.LogDriver: ${mistake}`);
+  }
   return {
     ...(labels !== undefined && { labels }),
     ...(taskHistoryRetentionLimit !== undefined && { taskHistoryRetentionLimit }),
@@ -72,7 +79,13 @@ function readInitSpec(json: Fields): InitRequest['spec'] {
     ...readSigningCa(json),
     ...readExternalCas(ca),
     ...(autoLockManagers !== undefined && { autoLockManagers }),
+    ...(logDriver !== undefined && { logDriver }),
   };
+}
+
+function readTaskLogDriver(spec: Fields): LogDriver | undefined {
+  const json = spec.section('TaskDefaults').object('LogDriver');
+  return json && { name: json.string('Name'), options: json.stringMap('Options') };
 }
 
 /** The root that a cluster's spec brings. It is no part of the stored spec, so it is never shown. */
@@ -117,7 +130,7 @@ export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec
   const orchestration = json.section('Orchestration');
   const raft = json.section('Raft');
   const ca = json.section('CAConfig');
-  const logDriver = json.section('TaskDefaults').object('LogDriver');
+  const logDriver = readTaskLogDriver(json);
   return {
     name: json.optionalString('Name') ?? present.name,
     labels: json.object('Labels') === undefined ? present.labels : json.stringMap('Labels'),
@@ -152,7 +165,7 @@ export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec
     taskDefaults:
       logDriver === undefined
         ? present.taskDefaults
-        : { logDriver: { name: logDriver.string('Name'), options: logDriver.stringMap('Options') } },
+        : { logDriver },
   };
 }
 
