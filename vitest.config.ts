@@ -1,3 +1,6 @@
+// Sorts the unit tests into projects. `test/run.sh quick` runs "shared" and "alone", and the whole run adds the other two.
+import { readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 
 const NOT_UNITS = [
@@ -12,9 +15,30 @@ const NOT_UNITS = [
   'test/sim/**',
 ];
 
-/** These replace modules, change the namespaces, signals or environment of their process. */
+const WORKER_TESTS = readdirSync(new URL('worker', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith('.test.ts'))
+  .map((path) => `worker/${path}`);
+
+function workerTestsWith(words: RegExp): string[] {
+  return WORKER_TESTS.filter((path) => words.test(readFileSync(new URL(path, import.meta.url), 'utf8')));
+}
+
+/** These ask whether they are root, because they need the real kernel, runc or HAProxy. */
+const KERNEL = workerTestsWith(/process\.getuid|\bcanRun/);
+
+/** Tests of size and endurance, of other projects' programs, and of this project's own scripts. */
+const HEAVY = [
+  '{manager,test/loops}/**/{large_*,heavy_*,*census,torture}.test.ts',
+  'test/{deploy,fuzz,support}/*.test.ts',
+  'test/hostile/bad_frames.test.ts',
+  'test/wire/generated.test.ts',
+  '{manager,worker}/**/{pebble,restic}.test.ts',
+];
+
+/** These replace modules, measure their process, or change its namespaces, signals or environment. */
 const ALONE = [
-  'worker/**/*.test.ts',
+  ...workerTestsWith(/\bvi\.|\bprocess\.(?!pid\b)|\/proc\/self|node:v8|\/kernel\//),
+  'worker/kernel/**/*.test.ts',
   'shared/{file_tree,system_calls}/*.test.ts',
   'shared/rpc/**/*.test.ts',
   'cli/client/ssh.test.ts',
@@ -22,11 +46,9 @@ const ALONE = [
   'daemon/api/containers/json/container_stats.test.ts',
   'daemon/host/machine_state.test.ts',
   'shared/free_memory.test.ts',
-  'manager/certificates/acme/{client,pebble}.test.ts',
+  'manager/certificates/acme/client.test.ts',
   'manager/store/tables/freeze.test.ts',
   'shared/identity/unwatched.test.ts',
-  'test/hostile/bad_frames.test.ts',
-  'test/loops/*census.test.ts',
 ];
 
 export default defineConfig({
@@ -37,17 +59,19 @@ export default defineConfig({
     hookTimeout: 90_000,
     expect: { poll: { timeout: 30_000 } },
     pool: 'forks',
-    // Left to itself vitest spares a processor, which of two is half of them.
-    maxWorkers: '100%',
+    // Left to itself vitest spares a processor. But many tests wait for a timer, a disk or another program.
+    maxWorkers: availableParallelism() + 1,
     projects: [
-      { extends: true, test: { name: 'alone', include: ALONE } },
+      { extends: true, test: { name: 'kernel', include: KERNEL } },
+      { extends: true, test: { name: 'heavy', include: HEAVY, exclude: KERNEL } },
+      { extends: true, test: { name: 'alone', include: ALONE, exclude: [...KERNEL, ...HEAVY] } },
       // The others share processes, because loading the modules anew takes longer than most of their tests.
       {
         extends: true,
         test: {
           name: 'shared',
           include: ['**/*.test.ts'],
-          exclude: [...NOT_UNITS, ...ALONE],
+          exclude: [...NOT_UNITS, ...KERNEL, ...HEAVY, ...ALONE],
           isolate: false,
         },
       },

@@ -4,7 +4,7 @@
 # compatibility tests with the docker command, and the tests of networks on a virtual machine with IPVS.
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
-#   test/run.sh quick         without those on real daemons and virtual machines, and without the simulator's mutants
+#   test/run.sh quick         the static checks, the unit tests that need no root and are not heavy, and 20 simulated histories
 #   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (about 90 minutes more)
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
@@ -22,6 +22,7 @@ vm_lab_used=
 simulator=
 
 finish() {
+  end_asides
   [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
   [ -z "$vm_lab_used" ] || deploy/lab-vm.sh down >/dev/null 2>&1 || true
   [ -z "$lab_used" ] || deploy/lab.sh down >/dev/null 2>&1 || true
@@ -32,17 +33,16 @@ trap finish EXIT
 trap 'exit 130' INT TERM
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
-# start_simulator N [ARGS…] runs its tests, with ARGS for vitest, and N histories of the whole control plane.
+# start_simulator N runs its tests, and N histories of the whole control plane.
 # Its tests have the seeds 1 to 12, so those histories begin at 13. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   setsid chrt --idle 0 timeout --kill-after=30 6000 sh -c '
     # The kernel shares time between sessions first, whatever the class of their processes.
     echo 19 2>/dev/null >/proc/self/autogroup
     reports=$1 seeds=$2
-    shift 2
-    npx vitest run --config test/sim.config.ts "$@" --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
+    npx vitest run --config test/sim.config.ts --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
     echo $? >"$reports/sim.status"
-    npm run --silent sim -- --from 13 --seeds "$seeds"' sh "$reports" "$@" >"$reports/sim.log" 2>&1 </dev/null &
+    npm run --silent sim -- --from 13 --seeds "$seeds"' sh "$reports" "$1" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
 }
 
@@ -66,40 +66,65 @@ on_newest_node() {
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
-timed prepare deploy/prepare.sh --test || { echo "the machine could not be prepared"; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+static_checks() {
+  gate format npx biome format .
+  gate lint npx biome lint --error-on-warnings .
+  gate scripts scripts_parse
+  gate types npm run --silent types
+  gate 'generated code' generated_code_is_current
+}
+
+# prepare NAME FLAG
+prepare() {
+  timed "$1" deploy/prepare.sh "$2" || { echo "the machine could not be prepared"; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+}
+
+has_machines() { command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; }
+
+on_virtual_machine() {
+  has_machines || { skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
+  vm_lab_used=1
+  if [ "$form" = long ]; then
+    SKEIN_LONG_TESTS=1 suite lab 1500 --config test/lab.config.ts kernel_units
+  else
+    suite lab 1500 --config test/lab.config.ts kernel_units
+  fi
+}
+
+# The virtual machine has one processor. These tests take the others, and give way to it.
+units_beside_machine() {
+  renice -n 5 -p "$BASHPID" >/dev/null
+  suite unit 1800 --config vitest.config.ts --project shared --project alone --project heavy
+}
+
+form=${1:-}
+prepare prepare --dev
+# These need only the npm packages. On a fresh machine they end while the test tools are fetched.
+aside checks static_checks
+prepare 'test tools' --test
 
 # Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
 export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
-# The quick form has no tests on real daemons, so the simulator runs beside the checks and unit tests.
-[ "${1:-}" != quick ] || start_simulator 20 --exclude '**/mutants/**'
-gate format npx biome format .
-gate lint npx biome lint --error-on-warnings .
-gate scripts scripts_parse
-gate types npm run --silent types
-gate 'generated code' generated_code_is_current
-suite unit 1800 --config vitest.config.ts
-if [ "${1:-}" = quick ]; then
-  await_simulator
+if [ "$form" = quick ]; then
+  aside histories gate histories npm run --silent sim -- --seeds 20
+  suite unit 1800 --config vitest.config.ts --project shared --project alone
+  rejoin checks
+  rejoin histories
 else
-  if [ "${1:-}" = long ]; then start_simulator 400; else start_simulator 36; fi
-  if command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; then
-    vm_lab_used=1
-    if [ "${1:-}" = long ]; then
-      SKEIN_LONG_TESTS=1 suite lab 1500 --config test/lab.config.ts kernel_units
-      suite machines 1500 --config test/lab.config.ts machines.test
-    else
-      suite lab 1500 --config test/lab.config.ts kernel_units
-    fi
-  else
-    skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'
-  fi
+  rejoin checks
+  suite kernel 1800 --config vitest.config.ts --project kernel
+  aside units units_beside_machine
+  on_virtual_machine
+  rejoin units
+  if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
+  if [ "$form" = long ] && has_machines; then suite machines 1500 --config test/lab.config.ts machines.test; fi
   lab_used=1
   suite cluster 3600 --config test/cluster.config.ts
   on_newest_node
   await_simulator
-  if [ "${1:-}" = long ]; then
+  if [ "$form" = long ]; then
     SKEIN_LONG_TESTS=1 suite fuzz 300 --config vitest.config.ts test/fuzz/fuzz.test.ts
     SKEIN_LONG_TESTS=1 suite force 9600 --config test/cluster.config.ts
   fi

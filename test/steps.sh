@@ -5,6 +5,8 @@ failed=0
 skipped=0
 repeated=()
 durations=()
+# The process of each step that runs aside, by its name.
+declare -A asides=()
 # More files than these do not fail by chance.
 MOST_AGAIN=4
 # The status of timeout(1).
@@ -27,6 +29,36 @@ timed() {
 # gate NAME COMMAND…: one check that passes or fails as a whole.
 gate() {
   if timed "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); printf 'FAILED: %s\n' "$1"; fi
+}
+
+# aside NAME COMMAND…: runs steps in the background. `rejoin NAME` waits for them, prints their output and counts them.
+aside() {
+  local name=$1
+  shift
+  (
+    passed=0 failed=0 skipped=0 repeated=() durations=()
+    "$@"
+    echo "passed=\$((passed + $passed)) failed=\$((failed + $failed)) skipped=\$((skipped + $skipped))" \
+      "repeated+=(${repeated[*]@Q}) durations+=(${durations[*]@Q})" >"$reports/$name.counts"
+  ) >"$reports/$name.log" 2>&1 </dev/null &
+  asides[$name]=$!
+}
+
+rejoin() {
+  wait "${asides[$1]}"
+  unset "asides[$1]"
+  cat "$reports/$1.log"
+  if [ -s "$reports/$1.counts" ]; then
+    . "$reports/$1.counts"
+  else
+    failed=$((failed + 1))
+    printf 'FAILED: %s did not end\n' "$1"
+  fi
+}
+
+end_asides() {
+  local process
+  for process in "${asides[@]}"; do kill "$process" $(pgrep -P "$process") 2>/dev/null; done
 }
 
 # skip NAME REASON: a whole step that this machine cannot run counts as one.

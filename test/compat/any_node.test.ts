@@ -12,7 +12,7 @@ import { LOCAL_SSH, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { type Host, lab, logOf, projectRoot, socketOf } from '../cluster/support/lab.ts';
 import { service } from '../cluster/support/services.ts';
-import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker, dockerClients } from '../support/api/docker_client.ts';
 
 const cluster = useCluster({ managers: 2, workers: 1 });
 
@@ -29,7 +29,7 @@ async function replicaOn(host: Host): Promise<string> {
   return `box.${task?.Slot}`;
 }
 
-describe.each(dockerClients())('docker $version at a manager', (client) => {
+describe.each(clientsOfThisRun())('docker $version at a manager', (client) => {
   test.each(['h1', 'h2', 'h3'] as const)('exec, logs and inspect of a replica on %s', async (host) => {
     // h2 does not lead: it asks the leader where the replica is.
     const docker = new Docker(client, socketOf('h2'));

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients, linesOf } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker, linesOf } from '../support/api/docker_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-changes.tar`;
 
@@ -20,7 +20,7 @@ afterAll(async () => {
 const skein = (...words: readonly string[]) =>
   run(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf('h1')}`, ...words], { mayFail: true });
 
-describe.each(dockerClients())('docker $version', (client) => {
+describe.each(clientsOfThisRun())('docker $version', (client) => {
   let docker: Docker;
   beforeAll(async () => {
     docker = new Docker(client, socketOf('h1'));

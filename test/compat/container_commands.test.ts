@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, lab, labName, projectRoot, socketOf, stateOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker } from '../support/api/docker_client.ts';
 import { table } from '../support/api/docker_face.ts';
 import { call, text } from '../support/api/socket_client.ts';
 
@@ -25,7 +25,7 @@ afterAll(async () => {
   rmSync(BIND_SOURCE, { recursive: true, force: true });
 });
 
-describe.each(dockerClients())('docker $version', (client) => {
+describe.each(clientsOfThisRun())('docker $version', (client) => {
   let docker: Docker;
   let other: Docker;
   beforeAll(async () => {

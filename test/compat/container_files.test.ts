@@ -19,7 +19,7 @@ import { skein } from '../../cli/test/fake_daemon.ts';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { daemonPid, lab, labName, projectRoot, runDirectoryOf, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker, dockerClients } from '../support/api/docker_client.ts';
 import { tarOfFiles } from '../support/images/tar.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-files.tar`;
@@ -34,7 +34,7 @@ afterAll(async () => {
   rmSync(ARCHIVE, { force: true });
 });
 
-describe.each(dockerClients())('docker $version', (client) => {
+describe.each(clientsOfThisRun())('docker $version', (client) => {
   let docker: Docker;
   let here: string;
   beforeAll(async () => {

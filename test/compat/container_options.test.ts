@@ -10,7 +10,7 @@ import Dockerode from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker, dockerClients } from '../support/api/docker_client.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-options.tar`;
 
@@ -24,7 +24,7 @@ afterAll(async () => {
   rmSync(ARCHIVE, { force: true });
 });
 
-describe.each(dockerClients())('docker $version', (client) => {
+describe.each(clientsOfThisRun())('docker $version', (client) => {
   let docker: Docker;
   beforeAll(async () => {
     docker = new Docker(client, socketOf('h1'));

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { daemonPid, lab, labName, projectRoot, socketOf } from '../cluster/support/lab.ts';
-import { Docker, dockerClients } from '../support/api/docker_client.ts';
+import { clientsOfThisRun, Docker } from '../support/api/docker_client.ts';
 import { table } from '../support/api/docker_face.ts';
 
 const ARCHIVE = `/tmp/${labName}-compat-system.tar`;
@@ -21,7 +21,7 @@ afterAll(async () => {
   rmSync(ARCHIVE, { force: true });
 });
 
-describe.each(dockerClients())('docker $version', (client) => {
+describe.each(clientsOfThisRun())('docker $version', (client) => {
   let docker: Docker;
   beforeAll(async () => {
     docker = new Docker(client, socketOf('h1'));

@@ -61,6 +61,18 @@ it('tests of safety have one try, and other cluster tests two, which the output 
   expect(code).toBe(1);
 });
 
+it('steps that run aside count like others, also if they are cut off', async () => {
+  const script = `reports=$0; . "$1"
+    steps() { gate good true; gate "isn't good" false; skip third 'no tool'; }
+    gate first true; aside some steps; aside cut exit; rejoin some; rejoin cut; sum_up`;
+  const { code, stdout } = await run('bash', ['-c', script, scratchFolder(), join(ROOT, 'test/steps.sh')], {
+    mayFail: true,
+  });
+  expect(stdout).toMatch(/^FAILED: isn't good$.*^FAILED: cut did not end$.*\d s {2}isn't good$/ms);
+  expect(stdout.split('\n').at(-2)).toBe('2 passed, 2 failed, 1 skipped');
+  expect(code).toBe(1);
+});
+
 it('no test and no config makes vitest itself try again', async () => {
   const search = ['-rnE', String.raw`\bretry: ([1-9]|\{)|--retry[= ][1-9]`, '--exclude-dir=node_modules'];
   const files = ['*.test.ts', '*.config.ts', 'run.sh', 'steps.sh'].map((name) => `--include=${name}`);

@@ -53,6 +53,11 @@ export function dockerClients(): readonly DockerClient[] {
   return [...found.slice(0, 1), ...older.slice(-1)];
 }
 
+/** For slow suites that are the same with each docker command. Only the long run repeats them with the oldest. */
+export function clientsOfThisRun(): readonly DockerClient[] {
+  return process.env['SKEIN_LONG_TESTS'] === '1' ? dockerClients() : dockerClients().slice(0, 1);
+}
+
 /** Debian 13's docker command with `compose` and `buildx`; undefined until deploy/docker-tools.sh has unpacked it. */
 export function dockerWithPlugins(): DockerClient | undefined {
   const path = join(CACHE, 'trixie', 'docker');
