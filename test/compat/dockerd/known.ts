@@ -18,6 +18,12 @@ export const KNOWN: Readonly<Record<string, readonly RegExp[]>> = {
     /shown\.(?:Config\.ExposedPorts|HostConfig\.(?:Cgroup|CpuCount|KernelMemoryTCP|LogConfig\.Config))\b/,
     /"host".* shown\.HostConfig\.PortBindings:/,
   ],
+  'fields that dockerd 26 drops': [
+    /^sent \w+ \d+ shown\.\S+: absent => /,
+    // The mount of an image.
+    /^sent containers 10 status: 400 => 201$/,
+  ],
+  "a service's networks beside its template": [/^sent services \d+ shown\.Networks: list of 1 => absent$/],
   'ignored options': [
     /(?:Kernel\w+|Cgroup|CpuCount|Ulimits|cache-disabled)".*warns: false => true$/,
     /body\.Warning: "" => /,
