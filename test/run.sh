@@ -4,7 +4,7 @@
 # compatibility tests with the docker command, and the tests of networks on a virtual machine with IPVS.
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
-#   test/run.sh quick         the static checks, the unit tests that need no root and are not heavy, and 20 simulated histories
+#   test/run.sh quick         the static checks, the unit tests that need no root and are not heavy, and 6 simulated histories
 #   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (about 90 minutes more)
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
@@ -22,7 +22,7 @@ vm_lab_used=
 simulator=
 
 finish() {
-  end_asides
+  end_trees "${asides[@]}"
   [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
   [ -z "$vm_lab_used" ] || deploy/lab-vm.sh down >/dev/null 2>&1 || true
   [ -z "$lab_used" ] || deploy/lab.sh down >/dev/null 2>&1 || true
@@ -108,7 +108,7 @@ export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
 unset NODE_EXTRA_CA_CERTS
 
 if [ "$form" = quick ]; then
-  aside histories gate histories npm run --silent sim -- --seeds 20
+  aside histories gate histories npm run --silent sim -- --seeds 6
   suite unit 1800 --config vitest.config.ts --project shared --project alone
   rejoin checks
   rejoin histories

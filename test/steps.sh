@@ -56,9 +56,14 @@ rejoin() {
   fi
 }
 
-end_asides() {
-  local process
-  for process in "${asides[@]}"; do kill "$process" $(pgrep -P "$process") 2>/dev/null; done
+# end_trees PROCESS…: also their descendants, because npm's shell passes no signal on.
+end_trees() {
+  local process children
+  for process in "$@"; do
+    mapfile -t children < <(pgrep -P "$process")
+    kill "$process" 2>/dev/null
+    end_trees "${children[@]}"
+  done
 }
 
 # skip NAME REASON: a whole step that this machine cannot run counts as one.

@@ -31,7 +31,8 @@ function valuesOf(json: Json, path = ''): readonly (readonly [string, unknown])[
 }
 
 function expectBack(shown: Json, body: Json, { hidden }: Pick<Kind, 'hidden'> = {}): void {
-  const visible = (json: Json) => valuesOf(json).filter(([path]) => !hidden?.test(path) && !hidden?.test(`${path}.`));
+  const visible = (json: Json) =>
+    valuesOf(json).filter(([path]) => !hidden?.test(path) && !hidden?.test(`${path}.`));
   expect.soft(visible(partOf(shown, body))).toEqual(visible(body));
 }
 
@@ -44,7 +45,9 @@ function unsent({ described, answered, taken, named }: Kind, more: Json = {}): r
   ].map((path) => path.toLowerCase());
   return Object.entries(described)
     .flatMap(([start, definition]) => fieldsOf(definition).map((path) => start + path))
-    .filter((field) => !answered?.test(field) && !sent.some((path) => path.startsWith(`.${field.toLowerCase()}.`)));
+    .filter(
+      (field) => !answered?.test(field) && !sent.some((path) => path.startsWith(`.${field.toLowerCase()}.`)),
+    );
 }
 
 let bed: ApiBed;

@@ -110,7 +110,9 @@ function someFields(properties: Readonly<Record<string, Schema>>, depth: number)
 export function fieldsOf(definition: string): readonly string[] {
   const below = (schema: Schema): readonly string[] => {
     const { items, properties = {} } = resolved(schema);
-    const paths = Object.entries(properties).flatMap(([name, one]) => below(one).map((rest) => `.${name}${rest}`));
+    const paths = Object.entries(properties).flatMap(([name, one]) =>
+      below(one).map((rest) => `.${name}${rest}`),
+    );
     return items === undefined ? (paths.length === 0 ? [''] : paths) : below(items);
   };
   return below({ $ref: `#/definitions/${definition}` }).map((path) => path.slice(1));

@@ -65,7 +65,11 @@ export function writeContainer(
     ProcessLabel: '',
     AppArmorProfile: confinement.appArmor ? profileOf(config) : '',
     ExecIDs: null,
-    HostConfig: { ...writeHostConfig(config, confinement), ...config.asSent?.host, Links: writeLinks(record) ?? null },
+    HostConfig: {
+      ...writeHostConfig(config, confinement),
+      ...config.asSent?.host,
+      Links: writeLinks(record) ?? null,
+    },
     GraphDriver: { Name: 'overlay2', Data: {} },
     Mounts: writeMountPoints(view),
     Config: { ...writeConfig(view, image), ...writeSentConfig(config, image) },
@@ -111,7 +115,10 @@ function writeSentConfig({ spec, asSent }: ContainerConfig, image: ImageConfig |
   const named = new Set(spec.env.map(nameOf));
   return {
     Env: [...spec.env, ...(image?.env ?? []).filter((line) => !named.has(nameOf(line)))],
-    ...(asSent && { ...asSent.config, Volumes: writeVolumes([...asSent.volumes, ...(image?.volumes ?? [])]) }),
+    ...(asSent && {
+      ...asSent.config,
+      Volumes: writeVolumes([...asSent.volumes, ...(image?.volumes ?? [])]),
+    }),
   };
 }
 
@@ -120,7 +127,10 @@ function writeVolumes(targets: readonly string[]): object | null {
 }
 
 /** What the container runs with, which an image of it inherits. */
-export function writeConfig({ record }: ContainerView, image: ImageConfig | undefined): Record<string, unknown> {
+export function writeConfig(
+  { record }: ContainerView,
+  image: ImageConfig | undefined,
+): Record<string, unknown> {
   const { id, config } = record;
   const { spec, attach } = config;
   const hostname = spec.hostname ?? shortId(id);

@@ -162,10 +162,7 @@ export function readClusterSpec(json: Fields, present: ClusterSpec): ClusterSpec
         json.section('EncryptionConfig').optionalBoolean('AutoLockManagers') ??
         present.encryption.autoLockManagers,
     },
-    taskDefaults:
-      logDriver === undefined
-        ? present.taskDefaults
-        : { logDriver },
+    taskDefaults: logDriver === undefined ? present.taskDefaults : { logDriver },
   };
 }
 

@@ -155,7 +155,11 @@ export const CONTAINERS: Kind = {
     host({ Privileged: true, PidMode: 'host', UTSMode: 'host', UsernsMode: 'host' }),
     host({ Mounts: MOUNTS }),
     host({ Mounts: [TMPFS_WITH_OPTIONS] }),
-    host({ Mounts: [{ Type: 'image', Source: IMAGE, Target: '/i', ReadOnly: true, ImageOptions: { Subpath: 'bin' } }] }),
+    host({
+      Mounts: [
+        { Type: 'image', Source: IMAGE, Target: '/i', ReadOnly: true, ImageOptions: { Subpath: 'bin' } },
+      ],
+    }),
     endpoint({
       IPAMConfig: { IPv4Address: '10.71.0.5', IPv6Address: 'fd71::5' },
       Links: ['other:store'],

@@ -45,9 +45,20 @@ export const MOUNTS = [
     Target: '/bound',
     ReadOnly: true,
     Consistency: 'cached',
-    BindOptions: { Propagation: 'rprivate', NonRecursive: true, CreateMountpoint: true, ReadOnlyNonRecursive: true },
+    BindOptions: {
+      Propagation: 'rprivate',
+      NonRecursive: true,
+      CreateMountpoint: true,
+      ReadOnlyNonRecursive: true,
+    },
   },
-  { Type: 'bind', Source: '/tmp', Target: '/forced', ReadOnly: true, BindOptions: { ReadOnlyForceRecursive: true } },
+  {
+    Type: 'bind',
+    Source: '/tmp',
+    Target: '/forced',
+    ReadOnly: true,
+    BindOptions: { ReadOnlyForceRecursive: true },
+  },
   {
     Type: 'volume',
     Source: 'kept',

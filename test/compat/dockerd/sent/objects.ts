@@ -5,7 +5,11 @@ import { type Ids, type Kind, LABELS } from './kind.ts';
 const Name = 'sent';
 const asSpec = ({ Spec }: Json) => Spec;
 
-export const SETTINGS = { Name: 'settings', ConfigOnly: true, IPAM: { Config: [{ Subnet: '10.73.0.0/24' }] } };
+export const SETTINGS = {
+  Name: 'settings',
+  ConfigOnly: true,
+  IPAM: { Config: [{ Subnet: '10.73.0.0/24' }] },
+};
 
 const NETWORK = {
   Name,
@@ -14,7 +18,12 @@ const NETWORK = {
   IPAM: {
     Driver: 'default',
     Config: [
-      { Subnet: '10.72.0.0/24', IPRange: '10.72.0.128/25', Gateway: '10.72.0.2', AuxiliaryAddresses: { far: '10.72.0.9' } },
+      {
+        Subnet: '10.72.0.0/24',
+        IPRange: '10.72.0.128/25',
+        Gateway: '10.72.0.2',
+        AuxiliaryAddresses: { far: '10.72.0.9' },
+      },
       { Subnet: 'fd72::/64' },
     ],
     Options: { a: 'b' },
@@ -66,7 +75,10 @@ export const SECRETS: Kind = {
   path: '/secrets',
   described: { '': 'SecretSpec' },
   hidden: /^Data$/,
-  named: [...CONFIGS.named, ['Driver', { Name, Driver: { Name: 'vault', Options: { a: 'b' } } }, 'secret drivers']],
+  named: [
+    ...CONFIGS.named,
+    ['Driver', { Name, Driver: { Name: 'vault', Options: { a: 'b' } } }, 'secret drivers'],
+  ],
 };
 
 export function nodes({ node }: Ids): Kind {
@@ -117,7 +129,11 @@ export const SWARM: Kind = {
   named: [
     [
       'ExternalCAs.Options',
-      { CAConfig: { ExternalCAs: [{ Protocol: 'cfssl', URL: 'https://ca.invalid', Options: { profile: 'a' } }] } },
+      {
+        CAConfig: {
+          ExternalCAs: [{ Protocol: 'cfssl', URL: 'https://ca.invalid', Options: { profile: 'a' } }],
+        },
+      },
       'the option profile',
     ],
   ],

@@ -123,13 +123,21 @@ export function services(ids: Ids): Kind {
     named: [
       ['PluginSpec', service({}, { PluginSpec: PLUGIN }), 'runtime plugin'],
       ['NetworkAttachmentSpec', service({}, { NetworkAttachmentSpec: { ContainerID: 'one' } })],
-      ['CredentialSpec', ofContainer({ Privileges: { CredentialSpec: { Config: 'a', File: 'b', Registry: 'c' } } })],
+      [
+        'CredentialSpec',
+        ofContainer({ Privileges: { CredentialSpec: { Config: 'a', File: 'b', Registry: 'c' } } }),
+      ],
       [
         'SELinuxContext',
-        ofContainer({ Privileges: { SELinuxContext: { Disable: true, User: 'a', Role: 'b', Type: 'c', Level: 'd' } } }),
+        ofContainer({
+          Privileges: { SELinuxContext: { Disable: true, User: 'a', Role: 'b', Type: 'c', Level: 'd' } },
+        }),
       ],
       ['TmpfsOptions.Options', ofContainer({ Mounts: [TMPFS_WITH_OPTIONS] })],
-      ['ImageOptions', ofContainer({ Mounts: [{ Type: 'volume', Target: '/v', ImageOptions: { Subpath: 'bin' } }] })],
+      [
+        'ImageOptions',
+        ofContainer({ Mounts: [{ Type: 'volume', Target: '/v', ImageOptions: { Subpath: 'bin' } }] }),
+      ],
       [
         'Configs.Runtime',
         ofContainer({ Configs: [{ Runtime: {}, ConfigID: ids.config, ConfigName: 'other' }] }),
