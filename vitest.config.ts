@@ -53,10 +53,10 @@ const ALONE = [
 
 export default defineConfig({
   test: {
-    // These limits only end a test that hangs.
-    testTimeout: 90_000,
+    // These limits only end a test that hangs. A test of five seconds may take a minute on a busy machine.
+    testTimeout: 300_000,
     // Some files also run on an emulated processor (test/lab/kernel_units.test.ts), and projects ignore the flag for this.
-    hookTimeout: 90_000,
+    hookTimeout: 300_000,
     expect: { poll: { timeout: 30_000 } },
     pool: 'forks',
     // Left to itself vitest spares a processor. But many tests wait for a timer, a disk or another program.

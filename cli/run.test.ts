@@ -94,9 +94,7 @@ describe('errors', () => {
 });
 
 describe('help', () => {
-  it('every command has a summary, flags and an example that begins with its name', {
-    timeout: 60_000,
-  }, async () => {
+  it('every command has a summary, flags and an example that begins with its name', async () => {
     const { ROOT } = await import('./tree.ts');
     for (const [noun, entry] of Object.entries(ROOT.entries)) {
       const leaves = isGroup(entry)

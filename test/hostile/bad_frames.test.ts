@@ -42,7 +42,7 @@ beforeAll(async () => {
     { target: { kind: 'tcp', address: target.address, trust } },
   );
   good = client<ManagerService>({ getState: { ...managerMethods.getState, timeoutMs: 60_000 } }, connection);
-}, 60_000);
+});
 
 // A new worker each time, because a flood uses up its quota until the manager has closed those connections.
 beforeEach(async () => {

@@ -80,7 +80,7 @@ beforeAll(async () => {
       expect([taskOf(mallory)?.status.state, taskOf(victim)?.status.state]).toEqual(['assigned', 'assigned']),
     { timeout: 30_000 },
   );
-}, 60_000);
+});
 
 afterAll(async () => {
   for (const { agent, connection } of [mallory, victim]) {

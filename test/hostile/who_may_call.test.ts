@@ -152,7 +152,7 @@ beforeAll(async () => {
     manager: presented(await target.join('manager')),
   };
   refused = await refusedCertificates(target);
-}, 60_000);
+});
 afterAll(() => target.stop());
 
 /** `path: code` of every method, all on one connection of that caller, as many at once as a stranger's carries. */

@@ -184,17 +184,13 @@ async function compare(mode: ServiceMode, history: readonly (readonly [Event, nu
 
 const MODES: readonly ServiceMode[] = [{ kind: 'replicated', replicas: 8 }, { kind: 'global' }];
 
-it.each(MODES)(
-  'a plan of the chosen slots decides the same as a plan of all tasks: $kind',
-  { timeout: 240_000 },
-  async (mode) => {
-    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000, 125_000)), {
-      minLength: 4,
-      maxLength: 10,
-    });
-    await fc.assert(
-      fc.asyncProperty(history, (events) => compare(mode, events)),
-      { numRuns: RUNS, seed: 1, endOnFailure: true },
-    );
-  },
-);
+it.each(MODES)('a plan of the chosen slots decides the same as a plan of all tasks: $kind', async (mode) => {
+  const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500, 12_000, 125_000)), {
+    minLength: 4,
+    maxLength: 10,
+  });
+  await fc.assert(
+    fc.asyncProperty(history, (events) => compare(mode, events)),
+    { numRuns: RUNS, seed: 1, endOnFailure: true },
+  );
+});

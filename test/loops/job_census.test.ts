@@ -101,18 +101,14 @@ const MODES: readonly ServiceMode[] = [
   { kind: 'global-job' },
 ];
 
-it.each(MODES)(
-  'a plan of the chosen places decides the same as a plan of all tasks: $kind',
-  { timeout: 240_000 },
-  async (mode) => {
-    const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500)), {
-      minLength: 5,
-      maxLength: 14,
-    });
-    const holds = fc.asyncProperty(history, (events) => compare(mode, events));
-    await fc.assert(holds, { numRuns: RUNS, seed: 1, endOnFailure: true });
-  },
-);
+it.each(MODES)('a plan of the chosen places decides the same as a plan of all tasks: $kind', async (mode) => {
+  const history = fc.array(fc.tuple(event, fc.constantFrom(0, 400, 2_500)), {
+    minLength: 5,
+    maxLength: 14,
+  });
+  const holds = fc.asyncProperty(history, (events) => compare(mode, events));
+  await fc.assert(holds, { numRuns: RUNS, seed: 1, endOnFailure: true });
+});
 
 it('a run does not count as complete because the failed place that a plan reads has just completed', async ({
   onTestFinished,

@@ -34,7 +34,7 @@ function unused(files: readonly SourceFile[]): string[] {
 }
 
 describe('an export', () => {
-  it('is used', { timeout: 60_000 }, () => {
+  it('is used', () => {
     expect(unused([...readSources(), ...readFolder('deploy', /\.ts$/)])).toEqual([]);
   });
 

@@ -16,7 +16,7 @@ const PROGRAMS = ['/usr/bin/restic', condaTool('restic-18')].filter((path) => pa
 const signal = new AbortController().signal;
 const work = { signal, onProgress: () => undefined };
 
-describe.each(PROGRAMS)('%s', { timeout: 120_000 }, (program = '') => {
+describe.each(PROGRAMS)('%s', (program = '') => {
   let folder = '';
   let server: Server;
   let mood: 'well' | 'append-only' | 'hung' | 'broken';
@@ -69,7 +69,7 @@ describe.each(PROGRAMS)('%s', { timeout: 120_000 }, (program = '') => {
       }
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
-  }, 120_000);
+  });
   beforeEach(() => {
     mood = 'well';
   });

@@ -17,4 +17,4 @@ it('a long run of ENV makes few images, and keeps every variable and line of his
   expect(bed.images.find('long')?.config.env.slice(-300)).toEqual(variables);
   expect(await bed.images.history('long')).toHaveLength(300);
   expect(bed.images.list().length).toBeLessThan(60);
-}, 60_000);
+});

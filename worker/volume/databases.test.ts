@@ -48,4 +48,4 @@ it('tells when a task makes a database of its data', async () => {
   await expect.poll(() => seen, { timeout: 20_000 }).toEqual([false]);
   await writeFile(join(folder, 'PG_VERSION'), '');
   await expect.poll(() => seen, { timeout: 20_000 }).toEqual([false, true]);
-}, 60_000);
+});

@@ -179,9 +179,7 @@ describe('a new container', () => {
     ]);
   });
 
-  it('is made, or refused with a sentence, whatever the body; never a failure of the daemon', {
-    timeout: 60_000,
-  }, async () => {
+  it('is made, or refused with a sentence, whatever the body; never a failure of the daemon', async () => {
     const body = fc.record({
       config: some(CONFIG),
       HostConfig: some(HOST),
