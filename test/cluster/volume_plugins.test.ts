@@ -52,7 +52,7 @@ describe.runIf(HAS_TOOLS)('rclone as a volume plugin', () => {
     await expect.poll(async () => JSON.stringify(await cluster.node('h2'))).toContain('rclone');
     await folder.skein('stack deploy shop');
     await expect.poll(() => readFileSync(`${SERVER}/note`, 'utf8')).toBe('kept\n');
-    expect(existsSync(`${SERVER}/index.html`)).toBe(true);
+    expect(existsSync(`${SERVER}/cgi-bin/index.cgi`)).toBe(true);
     expect(await folder.skein('stack deploy --dry-run shop')).not.toContain('update');
     expect((await skein('h1', 'volume move shop_files h1')).stderr).toContain(
       'the plugin rclone has its data',
