@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { memo, memoOfText, memoWith } from './memo.ts';
+import { memo, memoOfFew, memoOfText, memoWith } from './memo.ts';
 
 it('computes once for each object, also if the result is undefined', () => {
   const compute = vi.fn((list: readonly number[]) => list[0]);
@@ -19,4 +19,11 @@ it('forgets texts beyond its limit', () => {
   const compute = vi.fn((text: string) => text.length);
   ['aa', 'bb', 'aa', 'cc', 'aa'].forEach(memoOfText(3, compute));
   expect(compute.mock.calls.flat()).toEqual(['aa', 'bb', 'cc', 'aa']);
+});
+
+it('forgets objects beyond its limit', () => {
+  const compute = vi.fn((list: readonly string[]) => [...list]);
+  const [a, b, c] = [['a'], ['b'], ['c']];
+  [a, b, a, c, a].forEach(memoOfFew(2, compute));
+  expect(compute.mock.calls.flat(2)).toEqual(['a', 'b', 'c', 'a']);
 });

@@ -69,6 +69,39 @@ export function memoOfText<Result>(
   };
 }
 
+/**
+ * As `memo`, for texts whose results are large. A result is remembered only while others hold a part of it.
+ * The result `undefined` is not remembered.
+ * @param partOf names that part. No two results may share it.
+ */
+export function memoWhileHeld<Result>(
+  compute: (text: string) => Result | undefined,
+  partOf: (result: Result) => object,
+): (text: string) => Result | undefined {
+  const parts = new Map<string, WeakRef<object>>();
+  const results = new WeakMap<object, Result>();
+  const collected = new FinalizationRegistry((text: string) => {
+    // The text may have a new result by now.
+    if (parts.get(text)?.deref() === undefined) {
+      parts.delete(text);
+    }
+  });
+  return (text) => {
+    const held = parts.get(text)?.deref();
+    if (held !== undefined) {
+      return results.get(held);
+    }
+    const result = compute(text);
+    if (result !== undefined) {
+      const part = partOf(result);
+      parts.set(text, new WeakRef(part));
+      results.set(part, result);
+      collected.register(part, text);
+    }
+    return result;
+  };
+}
+
 /** As `memo`, with a second argument that seldom changes. Each value remembers only its last result. */
 export function memoWith<Value extends object, Other, Result>(
   compute: (value: Value, other: Other) => Result,

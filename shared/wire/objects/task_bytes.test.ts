@@ -2,12 +2,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { objects } from '../../../test/support/arbitraries/objects.ts';
+import { collectGarbage } from '../../../test/support/garbage.ts';
 import { isContainerTask, type Task } from '../../model/task.ts';
 import { joinParts } from '../../model/task_parts.ts';
 import { messages } from '../messages.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeTask, encodeTask } from './task.ts';
-import { taskList } from './task_bytes.ts';
+import { taskBytes, taskList } from './task_bytes.ts';
 
 const bySchema = bytesCodec(
   messages.message('ListTasksResponse'),
@@ -45,6 +46,27 @@ function siblings(message = ''): readonly Task[] {
 it('gives siblings one spec in memory, also from different messages', () => {
   const [one, other] = siblings().flatMap((task) => taskList.decode(taskList.encode([task])));
   expect(one?.spec).toBe(other?.spec);
+});
+
+it('forgets a spec with its last task, and not before', async () => {
+  const [one, other] = siblings().map((task) => taskBytes.encode({ ...task, serviceName: 'short-lived' }));
+  const specOf = (bytes: Uint8Array = new Uint8Array()) => taskBytes.decode(bytes).spec;
+  const held = [specOf(one)];
+  const spec = new WeakRef(held[0] ?? {});
+  await collectGarbage();
+  expect(specOf(other) === held[0]).toBe(true);
+
+  held.pop();
+  await collectGarbage();
+  expect(spec.deref()).toBeUndefined();
+});
+
+it('decodes a listed task again only when it has changed', () => {
+  const tasks = siblings();
+  const before = taskList.decode(taskList.encode(tasks));
+  const after = taskList.decode(taskList.encode(tasks.map((task, at) => (at ? { ...task, slot: 7 } : task))));
+  expect(after[0]).toBe(before[0]);
+  expect(after[1]?.slot).toBe(7);
 });
 
 it.each([127, 128, 16_383, 16_384, 2 ** 21])('frames a text of %i bytes', (length) => {

@@ -1,6 +1,6 @@
 // The bytes of the message `Task`. A task's own fields come first. The shared part follows, and is encoded and decoded once
 // for all siblings, which then share one spec in memory. Every release reads this order of fields.
-import { memoOfFew, memoOfText } from '../../memo.ts';
+import { memoOfFew, memoOfText, memoWhileHeld } from '../../memo.ts';
 import type { Task } from '../../model/task.ts';
 import { isPlain, joinParts, type OwnPart, oncePerSiblings } from '../../model/task_parts.ts';
 import { framed, partitioned, unframed } from '../framing.ts';
@@ -32,10 +32,8 @@ const OWN_FIELDS: ReadonlySet<number> = new Set(
 );
 const LIST = MESSAGES.ListTasksResponse.fields;
 
-/** Bytes of the decoded shared parts that are remembered: some thousand services. */
-const MAX_REMEMBERED_BYTES = 4 * 1024 * 1024;
 /** Clients that follow a service ask for the same tasks many times a second. These limits fit some hundred tasks. */
-const LISTED = { tasks: 2_000, bytes: 512 * 1024 } as const;
+const LISTED = { tasks: 2_000, bytes: 256 * 1024 } as const;
 
 const taskMessage = messages.message('Task');
 
@@ -43,11 +41,14 @@ const sharedBytes = oncePerSiblings((task) =>
   keptBytes(taskMessage.encodeSome({ ...encodeTask(task), ...WITHOUT_OWN_PART })),
 );
 
-/** Undefined if the task is not plain. */
-const sharedPart = memoOfText(MAX_REMEMBERED_BYTES, (bytes) => {
-  const wire = taskMessage.decode(Buffer.from(bytes, 'latin1'));
-  return isPlainOnWire(wire) ? decodeSharedPart(wire) : undefined;
-});
+/** Undefined if the task is not plain. Each deploy brings new specs, so a spec is forgotten with its last task. */
+const sharedPart = memoWhileHeld(
+  (bytes) => {
+    const wire = taskMessage.decode(Buffer.from(bytes, 'latin1'));
+    return isPlainOnWire(wire) ? decodeSharedPart(wire) : undefined;
+  },
+  ({ spec }) => spec,
+);
 
 function ownBytes(task: Task): Buffer {
   return taskMessage.encodeSome(encodeOwnPart(task));
