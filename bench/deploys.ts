@@ -1,10 +1,11 @@
 // The memory of a manager and of its skeind during thousands of deploys. Each stack has a network and two domains of its own.
 // It is deployed, changed four times, and removed. Build, then as root:
-// node dist/bench/deploys.js [--deploys N] [--points N] [--tasks-every N] [--format json]
+// node dist/bench/deploys.js [--deploys N] [--points N] [--tasks-every N] [--rest-seconds N] [--format json]
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { DOMAIN_LABEL } from '../shared/api/domain_label.ts';
 import type { OperationJson } from '../shared/api/operations.ts';
@@ -31,7 +32,8 @@ interface Memory {
 }
 
 interface Point {
-  readonly deploys: number;
+  /** So many deploys are done, or the daemons have rested after the last one. */
+  readonly deploys: number | 'rested';
   readonly daemons: Readonly<Record<string, Memory>>;
 }
 
@@ -119,6 +121,7 @@ async function main(): Promise<void> {
       points: { type: 'string', default: '6' },
       // The other stacks have no replica, because a container costs more than the rest of a deploy.
       'tasks-every': { type: 'string', default: '10' },
+      'rest-seconds': { type: 'string', default: '60' },
       format: { type: 'string', default: 'table' },
     },
   });
@@ -149,6 +152,8 @@ async function main(): Promise<void> {
       points.push(point);
       say(rowOf(point).join('  '));
     }
+    await sleep(Number(values['rest-seconds']) * 1_000);
+    points.push({ deploys: 'rested', daemons: await memoryOfDaemons(host, folder) });
     const head = ['deploys', 'manager, resident', 'its heap', 'skeind, resident', 'its heap'];
     const text = values.format === 'json' ? JSON.stringify(points) : table([head, ...points.map(rowOf)]);
     process.stdout.write(`${text}\n`);
