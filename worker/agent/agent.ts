@@ -17,6 +17,7 @@ import type { AddressClaims } from '../address_claim/api.ts';
 import type { EntryNode } from '../entry/entry_node.ts';
 import type { NetworkPlane } from '../network/api.ts';
 import type { LeaderAbsence } from '../network/leaderless/leader_absence.ts';
+import { hasData } from '../volume/marks/kept.ts';
 import {
   type AssignmentDelta,
   type AssignmentSet,
@@ -136,6 +137,10 @@ export class Agent implements Startable {
       clock: dependencies.clock,
       present: () => dependencies.tasks.statuses(),
       unsent: () => this.statuses.unsent,
+      hasData: (taskId) => {
+        const task = this.assignments.tasks.get(taskId);
+        return task === undefined || hasData(task);
+      },
       send: () => this.sendStatuses(),
     });
   }

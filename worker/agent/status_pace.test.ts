@@ -18,7 +18,8 @@ function setUp(waiting: number) {
   const unsent: StatusUpdate[] = [];
   const messages: number[] = [];
   const send = () => void messages.push(unsent.splice(0).length);
-  const pace = new StatusPace({ clock, present, unsent: () => unsent, send });
+  const hasData = (taskId: string) => taskId === 'db';
+  const pace = new StatusPace({ clock, present, unsent: () => unsent, hasData, send });
   const report = (one: StatusUpdate) => {
     states.set(one.taskId, one);
     unsent.push(one);
@@ -56,5 +57,30 @@ it.each([update('failed'), update('running', { unready: true }), update('running
     await report(update('running'));
     await report(bad);
     expect(messages).toEqual([2]);
+  },
+);
+
+it('a start and its success share a message', async () => {
+  const { clock, messages, report } = setUp(0);
+  await report(update('starting'));
+  await report(update('starting', {}, 'other'));
+  expect(messages).toEqual([]);
+  await report(update('running'));
+  expect([messages, clock.timers]).toEqual([[3], 0]);
+});
+
+it('a start that lasts is reported after a moment', async () => {
+  const { clock, messages, report } = setUp(0);
+  await report(update('starting'));
+  await clock.advance(100);
+  expect(messages).toEqual([1]);
+});
+
+it.each([update('starting', {}, 'db'), update('ready')])(
+  'the leader learns at once what it acts on: %j',
+  async (news) => {
+    const { messages, report } = setUp(0);
+    await report(news);
+    expect(messages).toEqual([1]);
   },
 );

@@ -1,5 +1,6 @@
 // Decides when the states of tasks leave for the leader. They leave at the end of the turn, unless many tasks wait for their
-// start here. Then good news waits for more, because each commit takes processor time from these starts.
+// start here. Then good news waits for more, because each commit takes processor time from these starts. For the same reason
+// `starting` waits a moment for the `running` that follows it.
 import type { Clock, Timer } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isPassingStatus, type TaskStatus, taskStateRank } from '../../shared/model/task.ts';
@@ -9,6 +10,8 @@ import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 const CROWD_TASKS = 8;
 /** About ten starts. */
 const CROWD_WAIT_MS = 200;
+/** The OCI runtime starts a program in 5 to 20 ms. */
+const STARTING_WAIT_MS = 100;
 
 export interface StatusPaceDependencies {
   readonly clock: Clock;
@@ -16,6 +19,8 @@ export interface StatusPaceDependencies {
   readonly present: () => readonly StatusUpdate[];
   /** The states that have not been sent. */
   readonly unsent: () => readonly StatusUpdate[];
+  /** The leader must learn at once that such a task starts, because its node then is the home of its data. */
+  readonly hasData: (taskId: Id) => boolean;
   readonly send: () => void;
 }
 
@@ -53,9 +58,17 @@ export class StatusPace {
     const mayWait = unsent().every(({ status }) => isGoodNews(status));
     if (mayWait && this.countWaiting() >= CROWD_TASKS) {
       this.timer ??= clock.after(CROWD_WAIT_MS, () => this.send());
+    } else if (mayWait && this.areAllStarting()) {
+      this.timer ??= clock.after(STARTING_WAIT_MS, () => this.send());
     } else {
       this.send();
     }
+  }
+
+  private areAllStarting(): boolean {
+    const { unsent, hasData } = this.dependencies;
+    const newest = new Map(unsent().map(({ taskId, status }) => [taskId, status.state]));
+    return [...newest].every(([taskId, state]) => state === 'starting' && !hasData(taskId));
   }
 
   private countWaiting(): number {
