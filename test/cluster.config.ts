@@ -73,6 +73,7 @@ const PAIRED = files([
   'host_loss',
   'host_networks',
   'host_shapes',
+  'idle_daemon',
   'images',
   'ipv6_only',
   'laptop',

@@ -8,7 +8,7 @@ import { COMPACT, DIST } from './script_bundle.ts';
 const require = createRequire(import.meta.url);
 
 /** Patterns of users, certificates, websockets, schedules, the fluentd driver and BuildKit's messages. */
-export const ON_DEMAND = [
+const ON_DEMAND = [
   're2js',
   '@peculiar/x509',
   'ws',
