@@ -22,7 +22,7 @@ const FAILED_STOP_TIMEOUT_MS = 2_000;
 /** Connections that wait for the daemon. Strangers can make them too. A refused copy takes an ordinary channel. */
 const HANDOVERS_MAX = 64;
 /** A manager with less outside V8's heap has little to give back, and need not load koffi. */
-const LARGE_BYTES = 192 * 1024 * 1024;
+const LARGE_BYTES = 96 * 1024 * 1024;
 
 /** Gives the connection of a direct channel to the daemon. */
 function handingOver(): (ticket: Id, socket: Socket) => void {
