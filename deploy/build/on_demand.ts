@@ -8,14 +8,7 @@ import { COMPACT, DIST } from './script_bundle.ts';
 const require = createRequire(import.meta.url);
 
 /** Patterns of users, certificates, websockets, schedules, the fluentd driver and BuildKit's messages. */
-const ON_DEMAND = [
-  're2js',
-  '@peculiar/x509',
-  'ws',
-  'croner',
-  '@msgpack/msgpack',
-  '@grpc/proto-loader',
-];
+const ON_DEMAND = ['re2js', '@peculiar/x509', 'ws', 'croner', '@msgpack/msgpack', '@grpc/proto-loader'];
 
 /** The library's file, from dist. */
 function fileOf(library: string): string {

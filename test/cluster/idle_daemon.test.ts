@@ -11,7 +11,8 @@ afterAll(() => void vi.unstubAllEnvs());
 const cluster = useCluster({ managers: 1 });
 const engine = cluster.on('h1');
 
-const LOADED = /^MODULE (\d+): load ".*\/(?:libraries\/([\w-]+)\.cjs|node_modules\/@?([\w-]+)\/.*)" for module/;
+const LOADED =
+  /^MODULE (\d+): load ".*\/(?:libraries\/([\w-]+)\.cjs|node_modules\/@?([\w-]+)\/.*)" for module/;
 
 /** The libraries that each process has loaded beside its bundle. skeind comes first. */
 async function libraries(): Promise<readonly (readonly string[])[]> {
