@@ -32,13 +32,13 @@ export function commitConfig(view: ContainerView, image: ImageConfig | undefined
   };
 }
 
-/** Without the bare names, which take a variable of the image away. */
+/** The request's variables come first, as in dockerd. Bare names are left out, because they take a variable away. */
 function mergeEnvironment(own: unknown, asked: readonly string[]): readonly string[] {
   const lines = Array.isArray(own) ? own.filter((line) => typeof line === 'string') : [];
   const names = new Set(asked.map((line) => line.replace(/=.*/s, '')));
   return [
-    ...lines.filter((line) => line.includes('=') && !names.has(line.replace(/=.*/s, ''))),
     ...asked.filter((line) => line.includes('=')),
+    ...lines.filter((line) => line.includes('=') && !names.has(line.replace(/=.*/s, ''))),
   ];
 }
 
