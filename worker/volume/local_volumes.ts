@@ -9,6 +9,7 @@ import type { Logger } from '../../shared/log.ts';
 import type { Labels } from '../../shared/model/meta.ts';
 import { same } from '../../shared/model/same.ts';
 import { LOCAL_DRIVER, planOf, pluginOf, volumeProblem } from '../../shared/model/volumes/volume_options.ts';
+import { type Random, systemRandom } from '../../shared/random.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
@@ -58,6 +59,8 @@ export interface LocalVolumesDependencies {
   readonly log: Logger;
   /** Absent: nobody reads events. */
   readonly emit?: EmitEvent;
+  /** For the ids of mounts. Absent: the system's. */
+  readonly random?: Random;
   /** Absent: a `Mounter`. */
   readonly newMounter?: () => Pick<Mounter, 'mount' | 'unmount'>;
 }
@@ -103,6 +106,7 @@ export class LocalVolumes {
     );
     this.pluginParts = new PluginParts({
       clock,
+      random: dependencies.random ?? systemRandom,
       newMounter,
       plugins: this.plugins,
       records: this.records,

@@ -1,11 +1,11 @@
 // Mounts the volumes of one plugin: the plugin mounts the files at a path of its own, and that is bound onto the volume's
 // folder. The id of the mount is on disk before the plugin hears of it, so that a later skeind can end the mount.
-import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeDurably } from '../../../shared/durable_file.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { VolumeFileSystem } from '../../../shared/model/volumes/volume_options.ts';
+import type { Random } from '../../../shared/random.ts';
 import { mountedOf } from '../../kernel/mounts/mount_table.ts';
 import type { LocalVolume } from '../api.ts';
 import { isPluginError, pluginRefused } from '../errors.ts';
@@ -20,6 +20,7 @@ const ID_BYTES = 32;
 const UNMOUNT_TRIES = 3;
 
 export interface PluginMounterDependencies {
+  readonly random: Random;
   readonly plugins: Pick<PluginWatch, 'get'>;
   readonly mounter: Pick<Mounter, 'mount' | 'unmount'>;
 }
@@ -49,7 +50,7 @@ export class PluginMounter {
     await this.unmount(volume, fileSystem).catch((error: unknown) =>
       isPluginError(error, 'refused') ? undefined : Promise.reject(error),
     );
-    const id = randomBytes(ID_BYTES).toString('hex');
+    const id = Buffer.from(this.dependencies.random.bytes(ID_BYTES)).toString('hex');
     await writeDurably(idPath(volume), id);
     const method = 'VolumeDriver.Mount';
     const answer = await plugin

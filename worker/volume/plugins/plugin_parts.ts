@@ -4,6 +4,7 @@ import type { PluginMounter, PluginMounterDependencies } from './plugin_mounter.
 import type { PluginVolumes, PluginVolumesDependencies } from './plugin_volumes.ts';
 
 interface PluginPartsDependencies extends PluginVolumesDependencies {
+  readonly random: PluginMounterDependencies['random'];
   readonly newMounter: () => PluginMounterDependencies['mounter'];
 }
 
@@ -23,8 +24,9 @@ export class PluginParts {
   /** Each plugin has its own, so that its hanging mounts take no helper processes from other volumes. */
   async mounter(plugin: string): Promise<PluginMounter> {
     const { PluginMounter } = await import('./plugin_mounter.ts');
-    const { plugins, newMounter } = this.dependencies;
-    const mounter = this.mounters.get(plugin) ?? new PluginMounter({ plugins, mounter: newMounter() });
+    const { random, plugins, newMounter } = this.dependencies;
+    const mounter =
+      this.mounters.get(plugin) ?? new PluginMounter({ random, plugins, mounter: newMounter() });
     this.mounters.set(plugin, mounter);
     return mounter;
   }
