@@ -71,6 +71,13 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('a command in a contai
     });
   });
 
+  it("has the container's OOM score, and not that of the daemon", async () => {
+    await runtime.create(host.container('scored', 'sleep 1000', { spec: { oomScoreAdj: 300 } }));
+    await runtime.startContainer('scored');
+    const id = runtime.execs.create('scored', shell('cat /proc/1/oom_score_adj /proc/self/oom_score_adj'));
+    expect((await outputOf(await runtime.execs.start(id, { attached: true }))).stdout).toBe('300\n300\n');
+  });
+
   it('returns the exit code of a command without output', async () => {
     for (const code of [0, 3]) {
       expect(await run(shell(`exit ${code}`))).toMatchObject({ stdout: '', state: 'exited', exitCode: code });

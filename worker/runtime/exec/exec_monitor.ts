@@ -34,6 +34,8 @@ export interface ExecMonitorRequest {
   readonly attached: boolean;
   /** The request names a user, who may differ from the container's. */
   readonly isOtherUser: boolean;
+  /** The container's. Undefined if it has that of the daemon. */
+  readonly oomScoreAdj: number | undefined;
 }
 
 export interface StartedExec {
@@ -100,6 +102,18 @@ export async function isMonitored(directory: string): Promise<boolean> {
   return (await identifyProcess(Number(pid))) !== undefined;
 }
 
+/**
+ * crun ignores the OOM score in `process.json`. The command would inherit the one that conmon gives the runtime: 0, or
+ * with later versions of conmon the daemon's low one.
+ */
+function runtimeWithOomScore({ runtime, oomScoreAdj }: ExecMonitorRequest): CommandLine {
+  if (oomScoreAdj === undefined) {
+    return runtime;
+  }
+  const script = `echo ${oomScoreAdj} 2>/dev/null >/proc/self/oom_score_adj; exec "$@"`;
+  return { file: '/bin/sh', args: ['-c', script, 'sh', runtime.file, ...runtime.args] };
+}
+
 function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {
   try {
     return spawnProcess({
@@ -121,7 +135,8 @@ function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {
 }
 
 function execArguments(request: ExecMonitorRequest): readonly string[] {
-  const { containerId, execId, directory, runtime } = request;
+  const { containerId, execId, directory } = request;
+  const runtime = runtimeWithOomScore(request);
   return [
     '--api-version',
     '1',

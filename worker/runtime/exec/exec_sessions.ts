@@ -203,7 +203,10 @@ export class ExecSessions {
     this.dependencies.emit(containerId, `exec_start: ${spec.command.join(' ')}`, { execID: id });
     try {
       await mkdir(join(directory, 'exit'), { recursive: true, mode: 0o700 });
-      await Promise.all([this.writeProcess(session, directory, options.consoleSize), beginCgroupWait(host)]);
+      const [{ oomScoreAdj }] = await Promise.all([
+        this.writeProcess(session, directory, options.consoleSize),
+        beginCgroupWait(host),
+      ]);
       const started = await startExec(
         { clock, conmon: programs.conmon },
         {
@@ -214,6 +217,7 @@ export class ExecSessions {
           attached: options.attached,
           terminal: spec.tty,
           isOtherUser: spec.user !== '',
+          oomScoreAdj,
           stdin: spec.attachStdin && options.attached,
         },
       );
@@ -286,7 +290,7 @@ export class ExecSessions {
     }
   }
 
-  private async writeProcess(session: Session, directory: string, size?: TerminalSize): Promise<void> {
+  private async writeProcess(session: Session, directory: string, size?: TerminalSize): Promise<OciProcess> {
     const { bundle, host, oci, pidOf } = this.dependencies;
     const path = bundle(session.containerId);
     const root = join(path, 'merged');
@@ -305,6 +309,7 @@ export class ExecSessions {
       ? await inOwnSession(plain, `/proc/${pidOf(session.containerId)}/root`)
       : plain;
     await writeFile(join(directory, 'process.json'), writeLongJson(process), { mode: 0o600 });
+    return process;
   }
 
   private require(id: string): Session {
