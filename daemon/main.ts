@@ -4,7 +4,8 @@ import { systemClock } from '../shared/clock.ts';
 import { ADDRESS_ATTEMPT_MS } from '../shared/dial.ts';
 import { errorMessage } from '../shared/errors.ts';
 import { returnFreeMemory } from '../shared/free_memory.ts';
-import { createLogger } from '../shared/log.ts';
+import { createLogger, type Logger } from '../shared/log.ts';
+import { DAEMON_OOM_SCORE, lockUsedCode, lowerOomScore } from '../worker/kernel/process/low_memory.ts';
 import { addAccount } from './access/account.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Daemon } from './daemon.ts';
@@ -20,11 +21,25 @@ function fail(error: unknown): never {
   process.exit(1);
 }
 
+/** Comes before any child starts, because children inherit the score. */
+function guardAgainstLowMemory(log: Logger): void {
+  if (!lowerOomScore(DAEMON_OOM_SCORE)) {
+    log.info(
+      {},
+      'without CAP_SYS_RESOURCE, the kernel may kill skeind before a container when memory runs out',
+    );
+  }
+  if (!lockUsedCode()) {
+    log.info({}, 'without CAP_IPC_LOCK, skeind may stall when memory runs out');
+  }
+}
+
 async function run(options: DaemonOptions): Promise<void> {
   setDefaultAutoSelectFamilyAttemptTimeout(ADDRESS_ATTEMPT_MS);
   Object.assign(process.env, options.proxyVariables);
   const log = createLogger(options.logLevel, { process: 'skeind' });
   returnFreeMemory(systemClock, log);
+  guardAgainstLowMemory(log);
   const daemon = new Daemon({ log }, options);
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     if ((await isMachineStopping()) || (await takeEndMark(options.execRoot))) {

@@ -51,6 +51,7 @@ export const raw = {
     'int syscall(int64_t number, int64_t from, const char *path, int64_t to, const char *target, int64_t flags)',
   ),
   getpagesize: bind('int getpagesize()'),
+  mlock2: bind('int mlock2(uint64_t address, uint64_t length, uint32_t flags)'),
   prctl: bind('int prctl(int option, unsigned long value)'),
   setfsuid: bind('int setfsuid(uint32_t uid)'),
   setfsgid: bind('int setfsgid(uint32_t gid)'),

@@ -10,6 +10,7 @@ import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
 import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
+import { resetOomScore } from '../kernel/process/low_memory.ts';
 import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../kernel/process/spawn.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
 import { backupFailed, programMissing } from './errors.ts';
@@ -77,6 +78,7 @@ export async function runRestic<T>(
       readFrom: [1, 2],
       writeTo: [0],
     });
+    resetOomScore(child.pid);
     return await follow(place, child, call).finally(() => end(place.clock, child));
   } finally {
     await rm(cwd, { recursive: true, force: true });

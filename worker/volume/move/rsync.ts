@@ -11,6 +11,7 @@ import type { Pass } from '../../../shared/protocol/move_steps.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { withLinklessView } from '../../kernel/mounts/linkless.ts';
 import { killWhenAborted } from '../../kernel/process/child_result.ts';
+import { resetOomScore } from '../../kernel/process/low_memory.ts';
 import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../../kernel/process/spawn.ts';
 import { RECEIPT_FILE } from '../shipped/receive.ts';
 import { moveInterrupted, moveRefused } from './errors.ts';
@@ -152,6 +153,7 @@ async function withChildren<T>(
   try {
     return await work((request) => {
       const child = spawnProcess({ ...request, env: environment() });
+      resetOomScore(child.pid);
       for (const pipe of child.pipes.values()) {
         // The child sees the end of a pipe only when it is closed. Its exit code tells of a broken one.
         pipe.on('error', () => undefined).once('finish', () => pipe.destroy());
