@@ -24,6 +24,7 @@ MANAGEMENT=10.0.2
 # More than any test gives a machine.
 CABLE_MTU=9000
 MEMORY_MIB=${SKEIN_LAB_VM_MEMORY:-1024}
+PACKAGE=${SKEIN_LAB_VM_PACKAGE:-}
 DATA_DISK_SIZE=8G
 READY_SECONDS=${SKEIN_LAB_VM_READY_SECONDS:-240}
 END_SECONDS=60
@@ -53,6 +54,8 @@ usage: deploy/lab-vm.sh COMMAND
 Options for every skeind go into SKEIN_LAB_FLAGS, e.g. SKEIN_LAB_FLAGS='--balancer nft' (taken at boot and start).
 SKEIN_LAB_VM_MEMORY is MiB of each machine (1024). SKEIN_LAB_VM_ENGINE says what runs the machines: kvm, tcg or
 uml; without it kvm where that works, else tcg. The API of hN is the unix socket that `ls` shows.
+SKEIN_LAB_VM_PACKAGE names a Debian package of skein, which the machines run in place of this build (taken at up).
+With a package for arm64, qemu emulates that processor.
 TEXT
 }
 
@@ -85,7 +88,10 @@ has_kvm() { # DIRECTORY-OF-BASE
   [ "$(cat "$KVM_ANSWER")" = yes ]
 }
 
+is_arm64() { [[ ${1##*/} = arm64-* ]]; } # DIRECTORY-OF-BASE
+
 engine() { # DIRECTORY-OF-BASE
+  if is_arm64 "$1"; then printf tcg; return; fi
   case ${SKEIN_LAB_VM_ENGINE:-} in
     kvm | tcg) printf '%s' "$SKEIN_LAB_VM_ENGINE" ;;
     uml) [ -x "$UML_KERNEL" ] || die "no $UML_KERNEL: deploy/lab-vm/uml.sh makes it"; printf uml ;;
@@ -162,14 +168,16 @@ boot_machine() { # HOST BASE
 mac_of() { printf '52:54:00:5e:%s:%02x' "$1" "$2"; } # NETWORK NUMBER
 
 boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
-  local host=$1 number=$2 base=$3 words=$4 accel=$5 cpu=host
+  local host=$1 number=$2 base=$3 words=$4 accel=$5 cpu=host qemu=qemu-system-x86_64 board=pc console=ttyS0
   # qemu emulates the vector and string instructions of later models slowly. Without random addresses it can reuse translations.
   [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps'; }
+  # Ampere Altra and Graviton 2 have this core.
+  if is_arm64 "$base"; then qemu=qemu-system-aarch64 board=virt cpu=neoverse-n1 console=ttyAMA0; fi
   # cache=unsafe: what the guest wrote survives its power-off in the memory of this machine. It need not reach the disk.
-  in_switch qemu-system-x86_64 -name "$NAME-$host" -nodefaults -no-user-config -no-reboot \
-    -display none -daemonize -pidfile "$RUN/$host/machine.pid" -machine pc -accel "$accel" -cpu $cpu -smp 1 -m "$MEMORY_MIB" \
+  in_switch $qemu -name "$NAME-$host" -nodefaults -no-user-config -no-reboot \
+    -display none -daemonize -pidfile "$RUN/$host/machine.pid" -machine $board -accel "$accel" -cpu $cpu -smp 1 -m "$MEMORY_MIB" \
     -serial "file:$RUN/$host/console.log" -monitor "unix:$RUN/$host/monitor.sock,server=on,wait=off" \
-    -kernel "$base/vmlinuz" -initrd "$base/initramfs.gz" -append "console=ttyS0 panic=-1 mitigations=off $words" \
+    -kernel "$base/vmlinuz" -initrd "$base/initramfs.gz" -append "console=$console panic=-1 mitigations=off $words" \
     -drive "if=none,id=root,file=$base/root.img,format=raw,snapshot=on" -device virtio-blk-pci,drive=root \
     -drive "if=none,id=data,file=$STATE/$host/data.img,format=raw,cache=unsafe" -device virtio-blk-pci,drive=data \
     -drive "if=none,id=product,file=$STATE/product.img,format=raw,readonly=on" -device virtio-blk-pci,drive=product \
@@ -229,8 +237,10 @@ power_off() {
 base_directory() {
   if [ ! -e "$STATE/base" ]; then
     mkdir -p "$STATE" "$RUN"
-    "$here/deploy/lab-vm/image.sh" base >"$STATE/base.new"
-    "$here/deploy/lab-vm/image.sh" product "$STATE/product.img"
+    local architecture=amd64
+    [ -z "$PACKAGE" ] || architecture=$(dpkg-deb --field "$PACKAGE" Architecture) || die "$PACKAGE is no Debian package"
+    "$here/deploy/lab-vm/image.sh" base "$architecture" >"$STATE/base.new"
+    "$here/deploy/lab-vm/image.sh" product "$STATE/product.img" "$PACKAGE"
     mv "$STATE/base.new" "$STATE/base"
   fi
   cat "$STATE/base"

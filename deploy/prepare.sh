@@ -52,6 +52,7 @@ fi
 # For the lab of virtual machines: 20 MB to fetch, 100 MB installed. Without qemu, test/run.sh skips its tests.
 if [ "${1:-}" = --test ]; then
   ensure_packages qemu-system-x86 mmdebstrap e2fsprogs || say "qemu cannot be installed: test/run.sh will skip the tests on virtual machines"
+  ensure_packages qemu-system-arm || say "qemu for arm64 cannot be installed: the long run will skip its test"
 fi
 
 # The compatibility tests use the docker command. Debian's package has a daemon too, which must not be installed here. So

@@ -119,7 +119,15 @@ else
   on_virtual_machine
   rejoin units
   if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
-  if [ "$form" = long ] && has_machines; then suite machines 1500 --config test/lab.config.ts machines.test; fi
+  if [ "$form" = long ] && has_machines; then
+    suite machines 1500 --config test/lab.config.ts machines.test
+    suite small-server 2400 --config test/lab.config.ts small_server
+    if command -v qemu-system-aarch64 >/dev/null; then
+      suite arm64 3000 --config test/lab.config.ts arm64
+    else
+      skip 'tests on arm64' 'qemu-system-arm cannot be installed here'
+    fi
+  fi
   lab_used=1
   suite cluster 3600 --config test/cluster.config.ts
   on_newest_node

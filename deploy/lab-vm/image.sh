@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Makes the disks of the lab's virtual machines out of Debian packages, with this machine's apt configuration.
-#   deploy/lab-vm/image.sh base            kernel, initial file system and root disk; prints their directory.
-#                                          Cached by the hash of its inputs. The newest two are kept.
-#   deploy/lab-vm/image.sh product FILE    a disk with skein as it is built here
-# Packages are unpacked but not configured. The machines run busybox's init and no service of a package.
+#   deploy/lab-vm/image.sh base [arm64]          kernel, initial file system and root disk; prints their directory.
+#                                                Cached by the hash of its inputs. The newest two are kept.
+#   deploy/lab-vm/image.sh product FILE [DEB]    a disk with skein as it is built here, or as it is in that package
+# Packages are unpacked but not configured, and none of their programs runs here. The machines run busybox's init and no
+# service of a package.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "$here/../.." && pwd)
@@ -11,9 +12,13 @@ cache=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}
 KEPT_IMAGES=2
 ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
+PACKAGES=(apparmor bash busybox-static conmon crun ipvsadm iproute2 haproxy kmod libstdc++6 mount nftables tini util-linux)
 # The last three are file servers for the tests of volumes.
-PACKAGES=(linux-image-cloud-amd64 apparmor bash busybox-static ca-certificates conmon crun curl e2fsprogs iputils-ping ipvsadm iproute2
-  haproxy iperf3 kmod libatomic1 libstdc++6 mount nftables runc tcpdump tini util-linux wrk nfs-kernel-server samba rpcbind)
+AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl e2fsprogs iputils-ping iperf3 libatomic1 runc tcpdump wrk
+  nfs-kernel-server samba rpcbind)
+# This machine's Node.js does not run on arm64. So those machines are Debian 13, whose own Node.js is new enough.
+ARM64_PACKAGES=(linux-image-cloud-arm64 nodejs libbz2-1.0 liblzma5 libzstd1)
+ARM64_SOURCE='deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main'
 # The machines have virtio devices alone. Other drivers, and the modules in DROPPED_MODULES, are removed.
 KEPT_DRIVERS='block/virtio_blk|virtio/|net/(virtio_net|veth|dummy|tun|vxlan|net_failover|ifb|macvlan|bonding|ipvlan)|char/(hw_random|virtio_console)'
 DROPPED_MODULES='kernel/(sound|fs/(xfs|btrfs|ceph|gfs2|ocfs2|jfs|reiserfs|f2fs|ubifs|udf|hfs|hfsplus|afs|nilfs2|orangefs|erofs|squashfs|isofs)|net/(ceph|sunrpc/xprtrdma|sctp/none|tipc|rds|bluetooth|wireless|mac80211|can|openvswitch|9p|ipx|appletalk|batman-adv|rxrpc|dccp))/'
@@ -34,25 +39,44 @@ workspace() {
   fi
 }
 
-# The hash of all inputs: this script, the files it copies, node, and the version of each package that apt would install.
+# The hash of all inputs: this script and the files it copies. For amd64 also node, and the version of each package that apt would install.
 base_hash() {
   [ -n "$(apt-get indextargets 2>/dev/null)" ] || apt-get update -qq >&2
   {
     cat "${BASH_SOURCE[0]}" "$here/initramfs" "$here/boot" "$here/skeind"
-    stat -c '%s %Y' "$node"
-    apt-cache policy "${PACKAGES[@]}" | grep -E '^[^ ]|Candidate:'
+    if [ "$architecture" = amd64 ]; then
+      stat -c '%s %Y' "$node"
+      apt-cache policy "${PACKAGES[@]}" | grep -E '^[^ ]|Candidate:'
+    fi
   } | sha256sum | cut -c1-16
 }
 
 extract_packages() { # DIRECTORY
   local codename
-  codename=$(. /etc/os-release && printf '%s' "$VERSION_CODENAME")
-  # Only Debian's own suites, because mmdebstrap stops at a source whose key it does not know.
-  apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' | sort -u |
-    awk -v name="$codename" '$3 ~ "^" name "(-security|-updates)?$"' >"$work/sources"
+  if [ "$architecture" = arm64 ]; then
+    codename=trixie
+    echo "$ARM64_SOURCE" >"$work/sources"
+  else
+    codename=$(. /etc/os-release && printf '%s' "$VERSION_CODENAME")
+    # Only Debian's own suites, because mmdebstrap stops at a source whose key it does not know.
+    apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' | sort -u |
+      awk -v name="$codename" '$3 ~ "^" name "(-security|-updates)?$"' >"$work/sources"
+  fi
   [ -s "$work/sources" ] || die "apt knows no source of $codename here: run apt-get update"
-  mmdebstrap --quiet --variant=extract --include="$(IFS=,; printf '%s' "${PACKAGES[*]}")" \
+  mmdebstrap --quiet --variant=extract --architectures="$architecture" --include="$(IFS=,; printf '%s' "${PACKAGES[*]}")" \
     "$codename" "$1" - <"$work/sources" >&2
+}
+
+# Puts depmod and modprobe for this machine's processor into $work/kmod. They read the modules of any processor.
+extract_kmod() {
+  mkdir "$work/kmod"
+  (
+    cd "$work/kmod"
+    apt-get download -qq kmod 2>/dev/null || die "apt-get download kmod failed: run apt-get update"
+    dpkg-deb -x kmod_*.deb tree
+    ln -s "$(find tree -type f -path '*/bin/kmod')" depmod
+    ln -s depmod modprobe
+  )
 }
 
 # Moves /bin, /sbin and /lib into /usr, as on an installed Debian.
@@ -79,17 +103,19 @@ prune() {
     find kernel -name '*.ko*' | grep -E "^$DROPPED_MODULES" | xargs -r rm -f
     find kernel/drivers -name '*.ko*' | grep -vE "^kernel/drivers/($KEPT_DRIVERS)" | xargs -r rm -f
   )
-  chroot "$root" depmod "$kernel"
+  "$work/kmod/depmod" --basedir "$root" "$kernel"
 }
 
 furnish() {
   local applet
   # bash, because busybox's shell would run busybox's ip, ps and mount.
   ln -sf bash "$root/usr/bin/sh"
-  for applet in $(chroot "$root" busybox --list); do
+  for applet in $(busybox --list); do
     [ -e "$root/usr/bin/$applet" ] || [ -e "$root/usr/sbin/$applet" ] || ln -s busybox "$root/usr/bin/$applet"
   done
-  install -m 755 "$node" "$root/usr/bin/node"
+  [ "$architecture" = arm64 ] || install -m 755 "$node" "$root/usr/bin/node"
+  # The first lines of a package's programs name this folder.
+  ln -s /opt/skein "$root/usr/lib/skein"
   mkdir -p "$root"/{etc/lab,opt/skein,proc,sys,dev,run,tmp,root,var/lib/skein}
   install -m 755 "$here/boot" "$here/skeind" "$root/etc/lab/"
   ln -sf ../bin/busybox "$root/usr/sbin/init"
@@ -107,13 +133,15 @@ furnish() {
 make_initramfs() { # FILE
   local small=$work/initramfs module path
   mkdir -p "$small"/{bin,modules,root}
+  touch "$small/modules/order"
   cp "$root/usr/bin/busybox" "$small/bin/busybox"
   install -m 755 "$here/initramfs" "$small/init"
   for module in virtio_pci virtio_blk; do
-    chroot "$root" modprobe --show-depends --set-version "$kernel" "$module" | awk '$1 == "insmod" {print $2}'
+    "$work/kmod/modprobe" --dirname "$root" --show-depends --set-version "$kernel" "$module" | awk '$1 == "insmod" {print $2}'
   done | awk '!seen[$0]++' | while read -r path; do
-    cp "$root/$path" "$small/modules/"
-    basename "$path" >>"$small/modules/order"
+    module=$(basename "$path" .xz)
+    xz --decompress --stdout --force "$path" >"$small/modules/$module"
+    echo "$module" >>"$small/modules/order"
   done
   (cd "$small" && find . | busybox cpio -o -H newc 2>/dev/null | gzip -1) >"$1"
 }
@@ -124,15 +152,20 @@ make_disk() { # FILE SIZE DIRECTORY
   mkfs.ext4 -q -F -m 0 -O ^has_journal,^metadata_csum -E root_owner=0:0,lazy_itable_init=1 -d "$3" "$1"
 }
 
-build_base() {
-  local hash directory work root kernel
+build_base() { # ARCHITECTURE
+  local architecture=$1 hash directory work root kernel
+  case $architecture in
+    amd64) PACKAGES+=("${AMD64_PACKAGES[@]}") ;;
+    arm64) PACKAGES+=("${ARM64_PACKAGES[@]}") ;;
+    *) die "the lab has machines for amd64 and arm64, and none for $architecture" ;;
+  esac
   mkdir -p "$cache"
   exec 9>"$cache/lock"
   flock 9
   hash=$(base_hash)
-  directory=$cache/base-$hash
+  directory=$cache/$architecture-$hash
   if [ ! -e "$directory/done" ]; then
-    for tool in mmdebstrap mkfs.ext4 busybox; do
+    for tool in mmdebstrap mkfs.ext4 busybox xz; do
       command -v "$tool" >/dev/null || die "$tool is missing: run deploy/prepare.sh --test"
     done
     work=$(workspace)
@@ -140,6 +173,7 @@ build_base() {
     trap "rm -rf '$work'" EXIT
     root=$work/root
     extract_packages "$root"
+    extract_kmod
     merge_usr
     kernel=$(basename "$(find "$root/lib/modules" -mindepth 1 -maxdepth 1 | sort -V | tail -n 1)")
     prune
@@ -148,24 +182,34 @@ build_base() {
     mkdir -p "$directory"
     cp "$root/boot/vmlinuz-$kernel" "$directory/vmlinuz"
     rm -rf "$root/boot"
+    # Tests make a package and an image for the machines from these.
+    [ "$architecture" = amd64 ] || cp "$root"/usr/bin/{node,busybox} "$directory"
     make_initramfs "$directory/initramfs.gz"
     make_disk "$directory/root.img" "$ROOT_DISK_SIZE" "$root"
     printf '%s\n' "$kernel" >"$directory/kernel"
     touch "$directory/done"
   fi
   touch "$directory"
-  find "$cache" -mindepth 1 -maxdepth 1 -name 'base-*' -printf '%T@ %p\n' | sort -rn |
+  find "$cache" -mindepth 1 -maxdepth 1 -name "$architecture-*" -printf '%T@ %p\n' | sort -rn |
     awk -v kept=$KEPT_IMAGES 'NR > kept {print $2}' | xargs -r rm -rf
   printf '%s\n' "$directory"
 }
 
 # The disk with skein and its dependencies. SKEIN_LAB_VM_SOURCES=1 adds its sources and the tests' packages.
-build_product() { # FILE
+build_product() { # FILE PACKAGE
   local work
   [ -e "$tree/dist/.built" ] || die "skein is not built: run deploy/prepare.sh first"
   work=$(workspace)
   # shellcheck disable=SC2064
   trap "rm -rf '$work'" EXIT
+  if [ -n "$2" ]; then
+    dpkg-deb --fsys-tarfile "$2" | tar -C "$work" -x --strip-components=4 ./usr/lib/skein
+    ln -s ../node "$work/bin/node"
+    mkdir "$work/dist/deploy"
+    cp -a "$tree/dist/deploy/lab-vm" "$work/dist/deploy"
+    make_disk "$1" "$PRODUCT_DISK_SIZE" "$work"
+    return
+  fi
   cd "$tree"
   cp -a bin dist package.json "$work/"
   if [ "${SKEIN_LAB_VM_SOURCES:-}" = 1 ]; then
@@ -181,7 +225,7 @@ build_product() { # FILE
 }
 
 case ${1:-} in
-  base) build_base ;;
-  product) build_product "${2:?a file}" ;;
-  *) die "usage: image.sh base | product FILE" ;;
+  base) build_base "${2:-amd64}" ;;
+  product) build_product "${2:?a file}" "${3:-}" ;;
+  *) die "usage: image.sh base [arm64] | product FILE [DEB]" ;;
 esac

@@ -11,6 +11,7 @@ const PORT = 5010;
 /** For skeind: `--registry-mirror`. */
 export const anyImageMirror = `http://${machineAddress}:${PORT}`;
 const MANIFEST_TYPE = 'application/vnd.oci.image.manifest.v1+json';
+const INDEX_TYPE = 'application/vnd.oci.image.index.v1+json';
 /** Ignores the arguments of a stack's `command`. */
 const ENTRYPOINT = ['/bin/sh', '-c', 'exec httpd -f -p 80 -h /www', 'serve'];
 
@@ -28,39 +29,31 @@ export class AnyImageRegistry {
     this.has = has;
   }
 
-  /** After the lab is up, which has the address. */
-  async start(): Promise<void> {
-    const file = `/tmp/${labName}-any-image.tar`;
-    await run(`${projectRoot}deploy/web-image.sh`, [file]);
-    const tar = await readFile(file);
-    await rm(file);
-    const layer = blob(gzipSync(tar, { level: 1 }));
-    const config = blob(
-      json({
-        architecture: process.arch === 'x64' ? 'amd64' : process.arch,
-        os: 'linux',
-        config: { Env: ['PATH=/bin'], Entrypoint: ENTRYPOINT },
-        rootfs: { type: 'layers', diff_ids: [blob(tar).digest] },
-      }),
-    );
-    const manifest = blob(
-      json({
-        schemaVersion: 2,
-        mediaType: MANIFEST_TYPE,
-        config: descriptor('application/vnd.oci.image.config.v1+json', config),
-        layers: [descriptor('application/vnd.oci.image.layer.v1.tar+gzip', layer)],
-      }),
-    );
-    const blobs = new Map([layer, config, manifest].map(({ digest, bytes }) => [digest, bytes]));
+  /**
+   * After the lab is up, which has the address.
+   * @param arm64Busybox with this program, every image is an index of two platforms
+   */
+  async start(arm64Busybox?: string): Promise<void> {
+    const own = await webImage(process.arch === 'x64' ? 'amd64' : process.arch);
+    const images = arm64Busybox === undefined ? [own] : [own, await webImage('arm64', arm64Busybox)];
+    const manifests = images.map(({ manifest, platform }) => ({
+      ...descriptor(MANIFEST_TYPE, manifest),
+      platform,
+    }));
+    const index = blob(json({ schemaVersion: 2, mediaType: INDEX_TYPE, manifests }));
+    const tagged = images.length === 1 ? own.manifest : index;
+    const parts = [index, ...images.flatMap(({ layer, config, manifest }) => [layer, config, manifest])];
+    const blobs = new Map(parts.map(({ digest, bytes }) => [digest, bytes]));
     this.server = createServer((request, response) => {
       const [, kind, reference = ''] = /\/(manifests|blobs)\/([^/]+)$/.exec(request.url ?? '') ?? [];
-      const bytes = kind === 'manifests' && !reference.includes(':') ? manifest.bytes : blobs.get(reference);
+      const bytes = kind === 'manifests' && !reference.includes(':') ? tagged.bytes : blobs.get(reference);
       if (kind === undefined || bytes === undefined || !this.has(request.url ?? '')) {
         response.writeHead(request.url === '/v2/' ? 200 : 404).end();
         return;
       }
+      const manifestType = bytes === index.bytes ? INDEX_TYPE : MANIFEST_TYPE;
       response.writeHead(200, {
-        'content-type': kind === 'manifests' ? MANIFEST_TYPE : 'application/octet-stream',
+        'content-type': kind === 'manifests' ? manifestType : 'application/octet-stream',
         'content-length': bytes.length,
         'docker-content-digest': blob(bytes).digest,
       });
@@ -77,6 +70,31 @@ export class AnyImageRegistry {
     this.server?.closeAllConnections();
     await new Promise((resolve) => (this.server === undefined ? resolve(0) : this.server.close(resolve)));
   }
+}
+
+async function webImage(architecture: string, busybox = '') {
+  const file = `/tmp/${labName}-any-image.tar`;
+  await run(`${projectRoot}deploy/web-image.sh`, [file, busybox]);
+  const tar = await readFile(file);
+  await rm(file);
+  const platform = { architecture, os: 'linux' };
+  const layer = blob(gzipSync(tar, { level: 1 }));
+  const config = blob(
+    json({
+      ...platform,
+      config: { Env: ['PATH=/bin'], Entrypoint: ENTRYPOINT },
+      rootfs: { type: 'layers', diff_ids: [blob(tar).digest] },
+    }),
+  );
+  const manifest = blob(
+    json({
+      schemaVersion: 2,
+      mediaType: MANIFEST_TYPE,
+      config: descriptor('application/vnd.oci.image.config.v1+json', config),
+      layers: [descriptor('application/vnd.oci.image.layer.v1.tar+gzip', layer)],
+    }),
+  );
+  return { platform, layer, config, manifest };
 }
 
 function blob(bytes: Buffer): Blob {
