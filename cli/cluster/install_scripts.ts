@@ -24,14 +24,14 @@ echo "has haproxy $(haproxy -v 2>/dev/null | head -n 1)"`;
  * Then come the programs that only some features need, each with its version. HAProxy comes without its own service.
  */
 const INSTALL_DEB = `
-${receiveAs('skein.deb')}
-field() { dpkg-deb -f skein.deb "$1"; }
+${receiveAs('package.deb')}
+field() { dpkg-deb -f package.deb "$1"; }
 [ "$(field Package) $(field Version) $(field Architecture)" = "skein $1 $3" ] ||
   { echo "the file is not the package of skein $1 for $3" >&2; exit 1; }
-chmod a+rX . skein.deb
+chmod a+rX . package.deb
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 get() { apt-get install -y -q --no-remove -o DPkg::Lock::Timeout=600 "$@"; }
-install() { get -o Dpkg::Options::=--force-confold ./skein.deb; }
+install() { get -o Dpkg::Options::=--force-confold ./package.deb; }
 update() {
   [ ! -e updated ] || return 0
   for try in $(seq 120); do
@@ -68,15 +68,15 @@ exit 1`;
  * link of the host by it. That of 1.0.0 does. The name of koffi's package tells the processor.
  */
 const INSTALL_ARCHIVE = `
-${receiveAs('skein.tar.gz')}
-tar -tzf skein.tar.gz >names && grep -q "/koffi-linux-$(echo "$3" | sed s/amd64/x64/)/" names &&
-  tar -xzOf skein.tar.gz usr/lib/skein/package.json >about && grep -qF "\\"version\\": \\"$1\\"" about ||
+${receiveAs('package.tar.gz')}
+tar -tzf package.tar.gz >names && grep -q "/koffi-linux-$(echo "$3" | sed s/amd64/x64/)/" names &&
+  tar -xzOf package.tar.gz usr/lib/skein/package.json >about && grep -qF "\\"version\\": \\"$1\\"" about ||
   { echo "the file is not the archive of skein $1 for $3" >&2; exit 1; }
 ! grep -qv '^usr/.*[^/]$' names || { echo "this archive would replace folders of the host: take that of 1.1.0 or later" >&2; exit 1; }
 umask 022
 [ -e ${UNPACKING_MARK} ] || [ ! -e /usr/lib/skein/package.json ] && enable='systemctl enable skeind.service' || enable=true
 {
-  mkdir -p /usr/lib/skein && echo "$1" >${UNPACKING_MARK} && tar -C / -xzf skein.tar.gz &&
+  mkdir -p /usr/lib/skein && echo "$1" >${UNPACKING_MARK} && tar -C / -xzf package.tar.gz &&
     groupadd --system --force docker && { /usr/bin/skeind --add-ssh-account || true; } &&
     systemctl daemon-reload && $enable && systemctl restart skeind.service && rm ${UNPACKING_MARK}
 } >said 2>&1 || { echo "the archive could not be installed:"; tail -n 12 said; exit 1; } >&2

@@ -79,7 +79,7 @@ export class Doctor {
           recentReleases(control, context).catch(ignoreEarlierLeader),
           node.alerts().getStatus(context).catch(ignoreEarlierLeader),
           node.access().list(context).catch(ignoreEarlierLeader),
-          node.imageCatalog().listLone({}, context).catch(ignoreEarlierLeader),
+          node.imageCatalog().listLone(context).catch(ignoreEarlierLeader),
         ]);
       return {
         nodes,

@@ -90,7 +90,7 @@ export interface ImageCatalogService {
   /** @param request a full name with a tag, or an id */
   find(request: { readonly name: string }, context: CallContext): Promise<ImageClaims>;
   /** Images that services run come before those of rollbacks. */
-  listLone(request: Record<string, never>, context: CallContext): Promise<readonly LoneImage[]>;
+  listLone(context: CallContext): Promise<readonly LoneImage[]>;
 }
 
 export interface FetchImageRequest {

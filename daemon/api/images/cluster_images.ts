@@ -31,7 +31,7 @@ export function clusterImageRoutes(
   });
 
   app.get('/skein/images/lone', async (_request, reply) => {
-    const lone = await node.imageCatalog().listLone({}, callContext(reply));
+    const lone = await node.imageCatalog().listLone(callContext(reply));
     return lone.map(
       ({ name, service, hostname, obstacle }): LoneImageJson => ({
         Image: name,

@@ -2,7 +2,7 @@
 import type { ImageCatalogService, ImageRelayService } from '../../protocol/images.ts';
 import type { MethodTable } from '../../rpc/method.ts';
 import { channelMessage } from '../calls/channels.ts';
-import { emptyRequest, emptyResponse } from '../calls/empty.ts';
+import { emptyResponse } from '../calls/empty.ts';
 import {
   fetchImageRequest,
   findImageRequest,
@@ -26,7 +26,7 @@ export const imageCatalogMethods: MethodTable<ImageCatalogService> = {
   review: ofNodes.read('Review', keptImages, imageVerdicts),
   locate: ofNodes.read('Locate', wantedImage, imageLocation),
   find: ofManagers.read('Find', findImageRequest, imageClaims),
-  listLone: ofManagers.read('ListLone', emptyRequest, loneImages),
+  listLone: ofManagers.readWithoutRequest('ListLone', loneImages),
 };
 
 export const imageRelayMethods: MethodTable<ImageRelayService> = {
