@@ -17,7 +17,7 @@ for process in /proc/[0-9]*; do
   read -r group <$process/cgroup && read -r score <$process/oom_score_adj && mapfile -d '' words <$process/cmdline || continue
   case "$group \${words[*]}" in
     0::/skein/*) kind=container ;;
-    *bin/skeind*) kind=skeind ;;
+    0::/lab*bin/skeind*) kind=skeind ;;
     0::/lab*manager*) kind=manager ;;
     0::/lab*haproxy*) kind=proxy ;;
     0::/lab*conmon*--sync*) kind=conmon ;;
@@ -26,10 +26,10 @@ for process in /proc/[0-9]*; do
   esac
   echo "\${process#/proc/} $score $kind"
 done 2>/dev/null; true`;
-/** Each `tail` keeps its endless line in memory. */
-const ONE_LARGE = 'tail /dev/zero';
-/** Each process has 20 MB, and so is smaller than skeind and the manager. */
-const MANY_SMALL = `for n in $(seq 50); do { head -c 20000000 /dev/zero; sleep 9999; } | tail & sleep 0.2; done; wait`;
+const ONE_LARGE = 'dd if=/dev/zero of=/dev/null bs=900M count=1';
+/** Each `dd` keeps 20 MB that nobody reads, and so is smaller than skeind and the manager. */
+const MANY_SMALL =
+  'for n in $(seq 50); do dd if=/dev/zero bs=20M count=1 | sleep 9999 & sleep 0.3; done; wait';
 
 describe.runIf(hasServers)('a server of 1 GB', { timeout: STEP_LIMIT_MS }, () => {
   const cluster = useCluster({ managers: 1 });
@@ -65,7 +65,7 @@ describe.runIf(hasServers)('a server of 1 GB', { timeout: STEP_LIMIT_MS }, () =>
   });
 
   test("skein's processes have low OOM scores, and no process of a container has", async () => {
-    await skein('exec -d book_cache.1 busybox sleep 9999');
+    await skein('exec -d book_db.1 busybox sleep 9999');
     await eventually('the scores', 10_000, async () => {
       // A process that is just entering its container may be seen in between.
       const scores = new Set((await processes()).map((line) => line.replace(/^\d+ /, '')));
