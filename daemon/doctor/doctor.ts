@@ -21,6 +21,7 @@ import {
   nameOf,
 } from '../../shared/doctor/cluster_checks.ts';
 import { examine, type ExamineDependencies, type ExamineOptions } from './examine.ts';
+import { pullableFilter } from './pullable_images.ts';
 import { type NodeFacts, readNodeFacts } from '../../shared/doctor/facts.ts';
 import { type Finding, READ_LOG, type Report, SEVERITIES } from '../../shared/doctor/finding.ts';
 import { checkClocks, checkPorts, type Examined } from '../../shared/doctor/link_checks.ts';
@@ -83,6 +84,7 @@ export class Doctor {
         ]);
       return {
         nodes,
+        answeringNodeId: node.status().nodeId,
         services: listed.map(({ service }) => service),
         tasks,
         copies: data?.copies,
@@ -122,6 +124,9 @@ export class Doctor {
     const findings = [...checkCluster(cluster, clock.now())];
     const examined: Examined[] = [];
     const lastStart = clock.monotonic() + ROUND_MS;
+    const pullable = pullableFilter(async (name) =>
+      clock.monotonic() > lastStart ? undefined : this.findImage(name, signal),
+    );
     await eachOf(ready, MAX_NODES_AT_ONCE, signal, async (node) => {
       signal.throwIfAborted();
       const name = nameOf(node);
@@ -136,13 +141,21 @@ export class Doctor {
         return;
       }
       examined.push({ name, facts: answer, askedAt, answeredAt: clock.now() });
-      const missing = images.filter((_, index) => answer.missingImages.includes(index));
+      const missing = await pullable(images.filter((_, index) => answer.missingImages.includes(index)));
       findings.push(...checkNode(name, answer), ...checkImages(node, missing));
     });
     // A node that is down has its own finding. Its silent ports say nothing more.
     const names = new Map(ready.map((node) => [node.id, nameOf(node)]));
     findings.push(...checkClocks(examined), ...checkPorts(examined, ({ nodeId }) => names.get(nodeId)));
     return { scope: 'cluster', examinedNodes: examined.length, findings };
+  }
+
+  /** Undefined if the leader does not answer, because the other findings are still wanted. */
+  private findImage(name: string, signal: AbortSignal) {
+    const { clock, node } = this.dependencies;
+    return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) =>
+      node.imageCatalog().find({ name }, { peer: { kind: 'local' }, signal: limited }),
+    ).catch(() => undefined);
   }
 
   private async ask(

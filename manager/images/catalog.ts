@@ -23,6 +23,7 @@ import { type Random, randomInt } from '../../shared/random.ts';
 import type { Store, StoreChange } from '../store/api.ts';
 import { isStaying, isUp } from './copy_targets.ts';
 import { imageNotYours } from './errors.ts';
+import { GrantedRemovals } from './granted_removals.ts';
 import { ImageNeeds, isLiving, keyOf } from './needs.ts';
 
 /** Nodes that one answer offers. They are drawn by chance, so nodes that got an image help to spread it. */
@@ -58,6 +59,7 @@ export class ImageCatalog implements ImageCatalogService {
   private readonly reported = new Map<Id, readonly string[]>();
   /** By an image's id, and by each of its names: the nodes that keep it. */
   private readonly keepers = new Map<string, Map<Id, KeptImage>>();
+  private readonly removals: GrantedRemovals;
   /** Every new service and every fetch asks for these. Undefined until the first one does. */
   private nodeFacts: NodeFacts | undefined;
   /** Undefined until the first review. */
@@ -66,6 +68,7 @@ export class ImageCatalog implements ImageCatalogService {
 
   constructor(dependencies: ImageCatalogDependencies) {
     this.dependencies = dependencies;
+    this.removals = new GrantedRemovals(dependencies);
     dependencies.store.watch((event) => {
       if (event.kind === 'restored') {
         this.nodeFacts = undefined;
@@ -104,6 +107,7 @@ export class ImageCatalog implements ImageCatalogService {
     if (this.reported.size >= view.count('node')) {
       for (const removed of [...this.reported.keys()].filter((id) => view.get('node', id) === undefined)) {
         this.forget(removed);
+        this.removals.settle(removed, () => false);
       }
     }
     const keys: string[] = [];
@@ -114,27 +118,43 @@ export class ImageCatalog implements ImageCatalogService {
       }
     }
     this.reported.set(nodeId, keys);
+    this.removals.settle(nodeId, (id) => this.holdersOf(id).has(nodeId));
     this.nodeFacts?.unreported.delete(nodeId);
     this.copyWork?.changed();
   }
 
-  async review({ images }: KeptImages, context: CallContext): Promise<readonly ImageVerdict[]> {
+  /** Nothing waits between a verdict and its grant, so the leader grants one removal at a time. */
+  async review(
+    { images, isRemoving = false }: KeptImages,
+    context: CallContext,
+  ): Promise<readonly ImageVerdict[]> {
     const nodeId = callerOf(context);
     this.needs ??= new ImageNeeds(this.dependencies);
     const needOf = await this.needs.current();
     const { view } = this.dependencies.store;
     const isOther = (id: Id): boolean => id !== nodeId && isUp(view.get('node', id));
     return images.map((image) => {
-      const need = needOf(image, (key) => this.isAmongFirstTwo(key, nodeId));
+      let isSurplusOfRelease = false;
+      const need = needOf(image, (key) => {
+        const isKept = this.isAmongFirstTwo(key, nodeId);
+        isSurplusOfRelease ||= !isKept;
+        return isKept;
+      });
       // Thousands of nodes may have what a registry has, and their copies do not matter.
       const matters = image.origin !== 'pulled' || need.isPinned;
+      const isScarce = matters && need.service !== '' && this.isScarce(image.id, nodeId);
+      // Prunes and the disk policy remove only what has no service in its verdict.
+      const mayGo = need.service === '' ? isSurplusOfRelease : isRemoving && !isScarce;
+      if (matters && mayGo && this.holdersOf(image.id).has(nodeId)) {
+        this.removals.add(nodeId, image.id);
+      }
       return {
         id: image.id,
         ...need,
         isElsewhere: matters && this.isKept(image.id, isOther),
         isMadeElsewhere:
           matters && this.isKept(image.id, (id, { origin }) => origin === 'made' && isOther(id)),
-        isScarce: matters && need.service !== '' && this.isScarce(image.id, nodeId),
+        isScarce,
       };
     });
   }
@@ -290,7 +310,8 @@ export class ImageCatalog implements ImageCatalogService {
     const { view } = this.dependencies.store;
     let found = 0;
     return !this.isKept(key, (nodeId, image) => {
-      found += Number(counts(nodeId, image) && isStaying(view.get('node', nodeId)));
+      const stays = isStaying(view.get('node', nodeId)) && !this.removals.has(nodeId, image.id);
+      found += Number(stays && counts(nodeId, image));
       return found === 2;
     });
   }

@@ -175,7 +175,7 @@ describe('a second copy', () => {
   it('goes to no worker that the constraints exclude, and no other node may fetch it', async () => {
     const leader = await withApp('m1 w1');
     await leader.deploy({ spec: specOf(APP, 'node.role==manager') });
-    expect([leader.orders, await leader.findings()]).toEqual([[], []]);
+    expect(leader.orders).toEqual([]);
     await expect(
       leader.catalog.locate({ name: 'app:1', pinnedId: APP.id }, from('w1')),
     ).rejects.toMatchObject({
@@ -270,11 +270,95 @@ describe('an image of a release', () => {
     };
     expect(await needing()).toEqual(['web', '', 'web', '']);
     await leader.lose('w3', 'down');
+    // w2 was allowed to remove its copy, so that does not count for a while.
+    expect(await needing()).toEqual(['web', 'web', 'web', 'web']);
+    await leader.pass(120_000);
     expect(await needing()).toEqual(['web', 'web', 'web', '']);
   });
 });
 
+describe('removals at the same time', () => {
+  const NODES = ['w1', 'w2', 'w3'];
+
+  async function onThree(image: KeptImage) {
+    const leader = await Leader.of(NODES.join(' '));
+    for (const id of NODES) {
+      await leader.give(id, image);
+    }
+    const ask = async (id: string, isRemoving: boolean) =>
+      (await leader.catalog.review({ images: [image], isRemoving }, from(id)))[0];
+    const mayRemove = async (id: string) => (await ask(id, true))?.isScarce === false;
+    const mayPrune = async (id: string) => (await ask(id, false))?.service === '';
+    return { leader, mayRemove, mayPrune };
+  }
+
+  it('leave two copies, and a removal that never happens is forgotten', async () => {
+    const { leader, mayRemove, mayPrune } = await onThree(APP);
+    await leader.deploy();
+    expect(await Promise.all(NODES.map(mayPrune))).toEqual([false, false, false]);
+    expect(await Promise.all(NODES.map(mayRemove))).toEqual([true, false, false]);
+    await leader.give('w1');
+    expect(await mayRemove('w2')).toBe(false);
+    await leader.pass(120_000);
+    expect(await mayRemove('w2')).toBe(true);
+  });
+
+  it('count a copy that has come back', async () => {
+    const { leader, mayRemove } = await onThree(APP);
+    await leader.deploy();
+    await mayRemove('w1');
+    await leader.catalog.report({ images: [] }, from('w1'));
+    await leader.give('w1');
+    expect(await mayRemove('w2')).toBe(true);
+  });
+
+  it.each([true, false])(
+    "leave two copies of a release's image, if a prune asks first: %s",
+    async (isFirst) => {
+      const { leader, mayRemove, mayPrune } = await onThree(imageOf('a', BUILT, 'copied'));
+      await leader.release(`web ${BUILT}`);
+      const granted = isFirst
+        ? [await mayPrune('w3'), await mayRemove('w1')]
+        : [await mayRemove('w1'), await mayPrune('w3')];
+      expect(granted).toEqual([true, false]);
+    },
+  );
+});
+
 describe('the doctor', () => {
+  const adviceOf = async ({ catalog }: Leader) =>
+    checkLoneImages(await catalog.listLone()).map(({ node, command }) => [node, command]);
+
+  it('names an image that no other node may hold, until somebody loads it on one', async () => {
+    const leader = await withApp('m1 w1 w2');
+    await leader.deploy({ spec: specOf(APP, 'node.role==manager') });
+    expect(await adviceOf(leader)).toEqual([['m1', `skein save ${APP.id} | ssh OTHER_NODE skein load`]]);
+    await leader.give('w1', imageOf('a'));
+    expect(await adviceOf(leader)).toEqual([]);
+  });
+
+  it('names an image that a service has only by name, until the service names its id', async () => {
+    const leader = await withApp('w1 m1');
+    const specWith = (image: string) =>
+      serviceSpec({ name: 'web', task: taskSpec({ container: containerSpec({ image }) }) });
+    await leader.deploy({ spec: specWith('app:1') });
+    expect(await adviceOf(leader)).toEqual([['', `skein service update --image app:1@${APP.id} web`]]);
+    await leader.store.update((tx) =>
+      tx.update('service', { ...(tx.get('service', 'web') as Service), spec: specWith(`app:1@${APP.id}`) }),
+    );
+    await leader.pass();
+    expect([leader.orders, await adviceOf(leader)]).toEqual([['m1'], []]);
+  });
+
+  it('is silent about a name that one node has pulled', async () => {
+    const leader = await Leader.of('m1 w1');
+    await leader.give('w1', imageOf('a', 'app:1', 'pulled'));
+    await leader.deploy({
+      spec: serviceSpec({ task: taskSpec({ container: containerSpec({ image: 'app:1' }) }) }),
+    });
+    expect(await adviceOf(leader)).toEqual([]);
+  });
+
   it('names an image that no node takes, until one does', async () => {
     const leader = await withApp('m1 m2 w1');
     leader.before = () => Promise.reject(new Error('its disk is full'));

@@ -16,6 +16,7 @@ import { beginningOf } from '../../shared/text.ts';
 import type { Store, StoreEvent } from '../store/api.ts';
 import type { CopyWork, ImageCatalog } from './catalog.ts';
 import { bestTarget, isStaying, isUp, mayHold, shortList, takesCopies } from './copy_targets.ts';
+import { loneByName, type NamedImage, namedImages, withoutTarget } from './uncopied_images.ts';
 import { type WantedCopy, wantedCopies } from './wanted_copies.ts';
 
 /** Changes share a pass. By then a new service has its tasks, whose nodes fetch the image anyway. */
@@ -62,12 +63,13 @@ interface History {
   readonly failures: Map<Id, Failure>;
 }
 
-/** An image with too few copies, in a cluster that could hold one more. */
+/** An image with too few copies, in a cluster where a ready node lacks it. */
 interface Shortage extends History {
   readonly wanted: WantedCopy;
   readonly image: KeptImage;
   /** Those that are up. */
   readonly holders: readonly Node[];
+  /** Empty if no node may hold it. */
   readonly candidates: readonly Node[];
 }
 
@@ -81,6 +83,8 @@ export class CopyKeeper implements Startable, CopyWork {
   private histories = new Map<string, History>();
   /** Undefined after a change. */
   private wanted: readonly WantedCopy[] | undefined;
+  /** Undefined after a change. */
+  private named: readonly NamedImage[] | undefined;
   private gapMs = GATHER_MS;
   private settledAt = 0;
   private timer: { readonly at: number; readonly handle: Timer } | undefined;
@@ -123,7 +127,7 @@ export class CopyKeeper implements Startable, CopyWork {
     const now = this.dependencies.clock.monotonic();
     const lone = new Map<string, LoneImage>();
     for (const shortage of this.shortages()) {
-      const { wanted, image, holders, since } = shortage;
+      const { wanted, image, holders, candidates, since } = shortage;
       const [holder, other] = holders;
       if (holder !== undefined && other === undefined && !lone.has(image.id) && lone.size < LISTED_MAX) {
         lone.set(image.id, {
@@ -131,10 +135,22 @@ export class CopyKeeper implements Startable, CopyWork {
           service: wanted.serviceName,
           hostname: nameOf(holder),
           obstacle: obstacleOf(shortage) || (now - since < OVERDUE_MS ? '' : 'Its copy takes very long.'),
+          ...(candidates.length === 0 && withoutTarget(wanted.key)),
         });
       }
     }
-    return [...lone.values()];
+    return [...lone.values(), ...this.loneByName()].slice(0, LISTED_MAX);
+  }
+
+  private loneByName(): readonly LoneImage[] {
+    const { store, catalog } = this.dependencies;
+    if (this.isSettling() || store.view.count('node') < 2) {
+      return [];
+    }
+    this.named ??= namedImages(store.view);
+    return this.named
+      .map((named) => loneByName(store.view, named, catalog.holdersOf(named.key)))
+      .filter((image) => image !== undefined);
   }
 
   private follow(event: StoreEvent): void {
@@ -142,6 +158,7 @@ export class CopyKeeper implements Startable, CopyWork {
       event.kind === 'restored' || event.commit.changes.some((change) => change.table === table);
     if (touches('service') || touches('config')) {
       this.wanted = undefined;
+      this.named = undefined;
       this.changed();
     } else if (touches('node')) {
       this.changed();
@@ -166,7 +183,11 @@ export class CopyKeeper implements Startable, CopyWork {
       this.passAt(this.settledAt);
     }
     for (const shortage of this.shortages()) {
-      if (this.orders.size < ORDERS_MAX && !this.orders.has(shortage.image.id)) {
+      if (
+        shortage.candidates.length > 0 &&
+        this.orders.size < ORDERS_MAX &&
+        !this.orders.has(shortage.image.id)
+      ) {
         this.serve(shortage, now);
       }
     }
@@ -189,7 +210,9 @@ export class CopyKeeper implements Startable, CopyWork {
       .map((wanted) => this.shortageOf(wanted, nodes))
       .filter((shortage) => shortage !== undefined);
     this.histories = new Map(
-      shortages.map(({ wanted, since, failures }) => [wanted.key, { since, failures }]),
+      shortages
+        .filter(({ candidates }) => candidates.length > 0)
+        .map(({ wanted, since, failures }) => [wanted.key, { since, failures }]),
     );
     return shortages;
   }
@@ -218,7 +241,9 @@ export class CopyKeeper implements Startable, CopyWork {
         !kept.has(node.id) && mayHold(node, wanted.service) && (isStaying(node) || holders.length < 2),
     );
     const history = this.histories.get(wanted.key) ?? { since: clock.monotonic(), failures: new Map() };
-    return candidates.length === 0 ? undefined : { ...history, wanted, image, holders, candidates };
+    return nodes().some(({ id }) => !kept.has(id))
+      ? { ...history, wanted, image, holders, candidates }
+      : undefined;
   }
 
   private serve(shortage: Shortage, now: number): void {

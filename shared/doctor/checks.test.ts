@@ -179,3 +179,19 @@ it.each([
     checkFailedUpdates([service({ id: 'w', spec, updateStatus, ...more })], releases as never),
   ).toHaveLength(count);
 });
+
+it.each([
+  ['unknown', 'a', false],
+  ['unknown', 'b', false],
+  ['down', 'b', false],
+  ['down', 'a', true],
+] as const)(
+  'b is %s and %s answers: advice to start or remove b is %s',
+  (state, answeringNodeId, expected) => {
+    const nodes = [manager('a'), node({ id: 'b', status: { state, message: '', address: '' } })];
+    const findings = checkCluster({ nodes, answeringNodeId, services: [], tasks: [] }, 0);
+    const text = JSON.stringify(findings);
+    expect(text).toContain(`The node is ${state}`);
+    expect([text.includes('node rm'), text.includes('systemctl start')]).toEqual([expected, expected]);
+  },
+);

@@ -19,7 +19,7 @@ import { checkChannels } from './alert_checks.ts';
 import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
-import { DAY_MS, expiryText, type Finding, START_DAEMON } from './finding.ts';
+import { DAY_MS, expiryText, type Finding, READ_LOG, START_DAEMON } from './finding.ts';
 import { checkLoneImages } from './image_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
@@ -34,6 +34,8 @@ const ABSENT_NOTICE_MS = 14 * DAY_MS;
 
 export interface ClusterState {
   readonly nodes: readonly Node[];
+  /** The node whose skeind makes the report. */
+  readonly answeringNodeId?: string | undefined;
   readonly services: readonly Service[];
   /** With those that have ended. */
   readonly tasks: readonly Task[];
@@ -56,7 +58,7 @@ export function nameOf({ id, description }: Node): string {
 
 export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
   return [
-    ...checkManagers(cluster.nodes),
+    ...checkManagers(cluster),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
     ...checkSharing(cluster.copies ?? []),
@@ -84,7 +86,7 @@ export function unexamined(node: Node, severity: Finding['severity'], reason: st
   };
 }
 
-function checkManagers(nodes: readonly Node[]): readonly Finding[] {
+function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Finding[] {
   const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
   const lost = managers.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
   const workers = nodes.filter(
@@ -97,7 +99,7 @@ function checkManagers(nodes: readonly Node[]): readonly Finding[] {
       check: 'managers',
       node: nameOf(node),
       problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.`,
-      command: START_DAEMON,
+      command: node.id === answeringNodeId ? READ_LOG : START_DAEMON,
     }),
   );
   const change = (verb: string, some: readonly Node[]) =>
@@ -134,13 +136,27 @@ function referenceOf(node: Node, nodes: readonly Node[]): string {
   return /^\w[\w.-]*$/.test(name) && !isShared ? name : node.id;
 }
 
-function checkPresence(node: Node, { copies }: ClusterState, now: number): readonly Finding[] {
-  const { id, status, spec, certificate, role } = node;
+/** Only a node that may really be off is told to start, or offered for removal. */
+function absenceAdvice({ id, status }: Node, { copies, answeringNodeId }: ClusterState) {
+  if (status.state === 'unknown') {
+    return {
+      text: 'That is usual for some seconds after an election or a join. Look again soon.',
+      command: 'skein doctor',
+    };
+  }
+  return id === answeringNodeId
+    ? { text: 'Its skeind runs, but has no session with the leader.', command: READ_LOG }
+    : { text: removalAdvice(id, copies), command: START_DAEMON };
+}
+
+function checkPresence(node: Node, cluster: ClusterState, now: number): readonly Finding[] {
+  const { status, spec, certificate, role } = node;
   if (status.state === 'ready') {
     return [];
   }
   const left = certificate.expiresAt - now;
-  const there = { node: nameOf(node), command: START_DAEMON };
+  const { text, command } = absenceAdvice(node, cluster);
+  const there = { node: nameOf(node), command };
   // An unreachable manager has a finding of its own.
   const isFault = isNodeFaulty({
     state: status.state,
@@ -151,7 +167,7 @@ function checkPresence(node: Node, { copies }: ClusterState, now: number): reado
     ...there,
     severity: !isFault ? 'note' : status.state === 'down' ? 'critical' : 'warning',
     check: 'nodes',
-    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${removalAdvice(id, copies)}`,
+    problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${text}`,
   };
   const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
   return role === 'worker' && left < ABSENT_NOTICE_MS

@@ -7,13 +7,14 @@ import type { Finding } from './finding.ts';
 export function checkLoneImages(images: readonly LoneImage[]): readonly Finding[] {
   const hindered = images.filter(({ obstacle }) => obstacle !== '');
   const byService = new Map(hindered.toReversed().map((image) => [image.service, image]));
-  return Array.from(byService.values(), ({ name, service, hostname, obstacle }) => ({
+  return Array.from(byService.values(), ({ name, service, hostname, obstacle, remedy }) => ({
     severity: 'warning',
     check: 'images',
     aspect: 'copies',
-    node: '',
+    node: remedy?.isForHolder ? hostname : '',
     subject: { kind: 'service', name: service },
     problem: `The ${loneImageText({ Image: name, Service: service, Node: hostname, Obstacle: obstacle })}`,
-    command: 'skein node ls',
+    command: remedy?.command ?? 'skein node ls',
+    ...(remedy !== undefined && { isAdvice: true }),
   }));
 }

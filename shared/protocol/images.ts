@@ -14,6 +14,8 @@ export const CONTENTS = 'contents';
 
 export interface KeptImages {
   readonly images: readonly KeptImage[];
+  /** For `review`: the caller removes each image that is not scarce, also one that a service needs. */
+  readonly isRemoving?: boolean;
 }
 
 export interface ImageVerdict {
@@ -72,13 +74,15 @@ export interface ImageClaims {
   readonly keepsOwnImages: boolean;
 }
 
-/** A needed image that no registry has and only one node has, in a cluster that could hold two. */
+/** A needed image that no registry has and only one node has, in a cluster of several. */
 export interface LoneImage {
   readonly name: string;
   readonly service: string;
   readonly hostname: string;
   /** Why it has no second copy. Empty while that is on its way. */
   readonly obstacle: string;
+  /** Present if the leader will not copy it as things are. The command is for a manager, or for the node with the image. */
+  readonly remedy?: { readonly command: string; readonly isForHolder: boolean };
 }
 
 /** Served by the leader, from memory. */

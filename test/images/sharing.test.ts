@@ -1,5 +1,6 @@
 // Whom a node and the leader believe about images, and what a node keeps.
 import { describe, expect, it } from 'vitest';
+import { pullableFilter } from '../../daemon/doctor/pullable_images.ts';
 import { ImageRelay } from '../../manager/images/relay.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { fetchImageRequest } from '../../shared/wire/calls/images.ts';
@@ -126,6 +127,21 @@ describe('a second copy', () => {
     await w1.prepare(spec);
     await w2.prepare(spec);
     expect((await w1.guard.remove('app:1', GENTLY)).deleted).toContain(image.id);
+  });
+
+  it('is removed on one of three nodes that try at the same time', async () => {
+    const { m1, w1, w2, spec } = await threeNodes();
+    await w1.prepare(spec);
+    await w2.prepare(spec);
+    const ends = await Promise.allSettled([m1, w1, w2].map(({ guard }) => guard.remove('app:1', GENTLY)));
+    expect(ends.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected']);
+  });
+
+  it('is nothing that the doctor tells a node to pull, by any name', async () => {
+    const { scene, image } = await threeNodes();
+    const pullable = pullableFilter((name) => scene.catalog.find({ name }));
+    const ofRegistry = ['other:1', `app:1@sha256:${'0'.repeat(64)}`];
+    expect(await pullable(['app:1', `app:1@${image.id}`, image.id, ...ofRegistry])).toEqual(ofRegistry);
   });
 
   it("of a deploy's build gives the name its meaning without the maker, and goes when nothing needs it", async () => {

@@ -72,12 +72,12 @@ function wantedOf({ name, pinnedId }: WantedImage): WantedImage {
 
 export const keptImages = bytesCodec(
   messages.message('KeptImages'),
-  ({ images }: KeptImages) => ({ images: images.map(encodeKept) }),
-  ({ images }): KeptImages => {
+  ({ images, isRemoving = false }: KeptImages) => ({ images: images.map(encodeKept), isRemoving }),
+  ({ images, isRemoving }): KeptImages => {
     if (images.reduce((sum, { names }) => sum + 1 + names.length, 0) > MAX_KEPT_ENTRIES) {
       throw malformed('KeptImages.images', `has more than ${MAX_KEPT_ENTRIES} images and names`);
     }
-    return { images: images.map(decodeKept) };
+    return { images: images.map(decodeKept), ...(isRemoving && { isRemoving }) };
   },
 );
 
@@ -134,9 +134,21 @@ export const imageClaims = bytesCodec(
 
 export const loneImages = bytesCodec(
   messages.message('LoneImages'),
-  (images: readonly LoneImage[]) => ({ images }),
+  (images: readonly LoneImage[]) => ({
+    images: images.map(({ remedy, ...image }) => ({
+      ...image,
+      command: remedy?.command ?? '',
+      isForHolder: remedy?.isForHolder ?? false,
+    })),
+  }),
   ({ images }): readonly LoneImage[] =>
-    images.map(({ name, service, hostname, obstacle }) => ({ name, service, hostname, obstacle })),
+    images.map(({ name, service, hostname, obstacle, command, isForHolder }) => ({
+      name,
+      service,
+      hostname,
+      obstacle,
+      ...(command !== '' && { remedy: { command, isForHolder } }),
+    })),
 );
 
 export const fetchImageRequest = bytesCodec(

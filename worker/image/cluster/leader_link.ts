@@ -9,6 +9,7 @@ import {
   type ImageCatalogService,
   type ImageRelayService,
   type ImageVerdict,
+  type KeptImages,
   MAX_KEPT_ENTRIES,
 } from '../../../shared/protocol/images.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
@@ -83,10 +84,11 @@ export class LeaderLink {
   async review(
     images: readonly KeptImage[],
     signal: AbortSignal,
+    intent: Pick<KeptImages, 'isRemoving'> = {},
   ): Promise<ReadonlyMap<string, ImageVerdict>> {
     const verdicts: ImageVerdict[] = [];
     for (const batch of this.dependencies.isInCluster() ? batches(images) : []) {
-      verdicts.push(...(await this.catalog().review({ images: batch }, ownCall(signal))));
+      verdicts.push(...(await this.catalog().review({ ...intent, images: batch }, ownCall(signal))));
     }
     return new Map(verdicts.map((verdict) => [verdict.id, verdict]));
   }

@@ -4,7 +4,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { KeptImage } from '../../../shared/model/image.ts';
-import type { ImageVerdict } from '../../../shared/protocol/images.ts';
+import type { ImageVerdict, KeptImages } from '../../../shared/protocol/images.ts';
 import type { LocalImage } from '../api.ts';
 import { imageInUse } from '../errors.ts';
 import type { LocalImageStore } from '../local_store.ts';
@@ -14,6 +14,7 @@ import { isEarlierLeader, type LeaderLink } from './leader_link.ts';
 /** The leader answers from memory. */
 const REVIEW_LIMIT_MS = 5_000;
 
+type Intent = Pick<KeptImages, 'isRemoving'>;
 type Verdicts = ReadonlyMap<string, ImageVerdict>;
 
 export interface RemovalGuardDependencies {
@@ -35,7 +36,7 @@ export class RemovalGuard {
     const { store } = this.dependencies;
     const lost = options.force ? undefined : store.inventory.lostBy(reference, options);
     if (lost !== undefined) {
-      const verdicts = await this.reviewIfPossible([lost]);
+      const verdicts = await this.reviewIfPossible([lost], { isRemoving: true });
       const verdict = verdicts?.get(lost.id);
       if (isIrreplaceable(lost, verdicts) && (verdict?.isElsewhere !== true || verdict.isScarce)) {
         const why =
@@ -73,15 +74,20 @@ export class RemovalGuard {
     return this.dependencies.store.prune((image) => ids.has(image.id) && isChosen(image));
   }
 
-  private review(images: readonly KeptImage[]): Promise<Verdicts> {
+  private review(images: readonly KeptImage[], intent?: Intent): Promise<Verdicts> {
     const { clock, leader } = this.dependencies;
-    return withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) => leader.review(images, signal));
+    return withTimeLimit({ clock, limitMs: REVIEW_LIMIT_MS }, (signal) =>
+      leader.review(images, signal, intent),
+    );
   }
 
   /** Under a leader of a release before 1.0.0 no image travels, so none is kept for other nodes. */
-  private async reviewIfPossible(images: readonly KeptImage[]): Promise<Verdicts | undefined> {
+  private async reviewIfPossible(
+    images: readonly KeptImage[],
+    intent?: Intent,
+  ): Promise<Verdicts | undefined> {
     try {
-      return await this.review(images);
+      return await this.review(images, intent);
     } catch (error) {
       this.dependencies.log.warn(
         { error: errorMessage(error) },

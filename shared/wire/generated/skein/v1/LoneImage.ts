@@ -6,6 +6,8 @@ export interface LoneImage {
   'service'?: (string);
   'hostname'?: (string);
   'obstacle'?: (string);
+  'command'?: (string);
+  'isForHolder'?: (boolean);
 }
 
 export interface LoneImage__Output {
@@ -13,4 +15,6 @@ export interface LoneImage__Output {
   'service': (string);
   'hostname': (string);
   'obstacle': (string);
+  'command': (string);
+  'isForHolder': (boolean);
 }
