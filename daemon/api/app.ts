@@ -218,6 +218,10 @@ async function sendError(
 const ENGINE_PATHS =
   /^\/(?:containers|exec|volumes|plugins|build|commit|auth|session|grpc|system|networks|images|swarm|nodes|services|tasks|secrets|configs|distribution)(?:\/|\?|$)/;
 
+/** For the first call of `docker plugin install`. */
+const PLUGIN_ADVICE =
+  "skein runs no managed plugins. Run a volume plugin's program on the host, with its socket in /run/docker/plugins";
+
 function notFound(request: FastifyRequest, reply: FastifyReply): FastifyReply {
   if (request.url.startsWith(BAD_VERSION)) {
     try {
@@ -229,7 +233,8 @@ function notFound(request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const path = request.url.replace(/\?.*$/, '');
   if (ENGINE_PATHS.test(request.url)) {
     // The words "not supported" let `docker inspect NAME` go on to the next kind of object.
-    const message = `not implemented: ${request.method} ${path} is not supported`;
+    const advice = path === '/plugins/privileges' ? `: ${PLUGIN_ADVICE}` : '';
+    const message = `not implemented: ${request.method} ${path} is not supported${advice}`;
     return reply.code(501).send({ message });
   }
   return reply.code(404).header(ERROR_CODE_HEADER, 'page-not-found').send({ message: 'page not found' });

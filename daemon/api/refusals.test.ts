@@ -74,7 +74,7 @@ describe('wrong requests', () => {
     [
       'GET /plugins/privileges',
       undefined,
-      /^501 not implemented: GET \/plugins\/privileges is not supported$/,
+      /^501 not implemented: GET \/plugins\/privileges is not supported: skein runs no managed plugins/,
     ],
     ['POST /auth', '{}', /^400 a login takes a username and a password$/],
     [`POST /images/web@sha256:${'0'.repeat(64)}/push`, undefined, /^400 cannot push a digest reference$/],

@@ -16,6 +16,7 @@ export interface Filter {
     | 'ready'
     | 'resources'
     | 'volume-driver'
+    | 'plugin-volume'
     | 'constraints'
     | 'platform'
     | 'processor'

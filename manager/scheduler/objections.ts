@@ -33,6 +33,7 @@ const WORDS: Readonly<Record<Filter['name'], (demand: Demand, entry: NodeEntry) 
   resources: shortages,
   'volume-driver': ({ spec }, { node }) =>
     missingDrivers(spec, node).map((driver) => `lacks the volume driver ${driver}`),
+  'plugin-volume': () => ['lacks the volume of a plugin'],
   constraints: brokenConstraints,
   platform: ({ spec }, { node }) => {
     const own = node.description?.platform;

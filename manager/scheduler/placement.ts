@@ -12,6 +12,7 @@ import { HomePlacement } from './home_placement.ts';
 import { awaitAnswers, deviceFilters, LOOK_AGAIN_MS } from './host_paths.ts';
 import type { NodeResources } from './node_resources.ts';
 import type { NodeEntry } from './node_entry.ts';
+import { neededVolumes, wishedVolumes } from './plugin_filters.ts';
 import { providerFilters } from './provider_filter.ts';
 import { compareNodes, Spread } from './spread.ts';
 
@@ -53,7 +54,8 @@ export function placeGroup(
     return { assignments: [], unplaced: group.map((task) => ({ task, ...awaitAnswers(task) })) };
   }
   const changing = [...devices, ...(sources === undefined ? [] : providerFilters(sources, demand))];
-  const filters = [...filtersFor(demand), ...changing];
+  const volumes = sources === undefined ? [] : neededVolumes({ ...sources, resources }, demand.spec);
+  const filters = [...filtersFor(demand), ...volumes, ...changing];
   const plan =
     sources === undefined || demand.spec.container.mounts.length === 0
       ? spreadOut(resources, group, { demand, filters, now })
@@ -76,7 +78,8 @@ function placeWithData(
   if (paths === undefined) {
     return { assignments: [], unplaced: tasks.map((task) => ({ task, ...awaitAnswers(task) })) };
   }
-  const withPaths = { ...terms, filters: [...terms.filters, ...paths] };
+  const wished = wishedVolumes(sources, terms.demand.spec);
+  const withPaths = { ...terms, filters: [...terms.filters, ...wished, ...paths] };
   const homes = new HomePlacement(sources, terms);
   const firstHomes = new HomePlacement(sources, withPaths);
   const copies = new DataPlacement(sources, withPaths);
@@ -140,13 +143,18 @@ function spreadOut(
 }
 
 /** A task of a global service has its node already. The filters decide whether it may run there now. */
-export function confirmNode(resources: NodeResources, task: Task): PlacementPlan {
+export function confirmNode(
+  resources: NodeResources,
+  task: Task,
+  sources?: Omit<DataSources, 'resources'>,
+): PlacementPlan {
   const entry = resources.get(task.nodeId);
   if (entry === undefined) {
     return { assignments: [], unplaced: [{ task, explanation: NO_NODE }] };
   }
   const demand = demandOf(task);
-  const explanation = explain(filtersFor(demand), demand, [entry]);
+  const volumes = sources === undefined ? [] : neededVolumes({ ...sources, resources }, demand.spec);
+  const explanation = explain([...filtersFor(demand), ...volumes], demand, [entry]);
   if (explanation !== undefined) {
     return { assignments: [], unplaced: [{ task, explanation }] };
   }

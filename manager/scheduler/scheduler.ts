@@ -204,7 +204,7 @@ export class Scheduler implements Startable {
       const { assignments, unplaced: left } =
         preassigned === undefined
           ? placeGroup(this.resources, free, now, sources)
-          : confirmNode(this.resources, preassigned);
+          : confirmNode(this.resources, preassigned, sources);
       const unplaced = [...left, ...seconds];
       for (const one of unplaced) {
         this.noteUnplaced(one);

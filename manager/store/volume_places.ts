@@ -99,8 +99,13 @@ export class VolumePlaces {
 
   /** The plugin that has a volume of this name on some node. */
   pluginOf(name: string): string | undefined {
-    const [plugin] = this.plugins.get(name)?.values() ?? [];
-    return plugin;
+    return this.pluginPlace(name)?.plugin;
+  }
+
+  /** One of the nodes on which a plugin has a volume of this name. */
+  pluginPlace(name: string): { readonly nodeId: Id; readonly plugin: string } | undefined {
+    const [first] = this.plugins.get(name) ?? [];
+    return first && { nodeId: first[0], plugin: first[1] };
   }
 
   private tell(nodeId: Id): void {

@@ -1,7 +1,7 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
 import { namesText } from '../formats/amount_text.ts';
 import type { Service } from '../model/service.ts';
-import { dataText } from '../model/volumes/volume.ts';
+import { dataText, isFolder } from '../model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../protocol/data.ts';
 import { type Finding, START_DAEMON } from './finding.ts';
 
@@ -19,11 +19,14 @@ export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const aside = copies.filter(
     ({ name, state, users }) => state === 'copy' && users.length === 0 && ASIDE_NAME.test(name),
   );
+  const shared = new Map(copies.filter(({ state }) => state === 'shared').map((copy) => [copy.name, copy]));
+  const local = copies.filter(({ name, state }) => !isFolder(name) && (state === 'home' || state === 'copy'));
   return [
     ...left.map(leftBehind),
     ...(aside.length === 0 ? [] : [setAside(aside)]),
     ...drained.flatMap(onDrainedNode),
     ...Array.from(split.values(), runApart),
+    ...local.flatMap((copy) => besideShared(copy, shared.get(copy.name))),
   ];
 }
 
@@ -111,6 +114,21 @@ function onDrainedNode({ name, hostname, ways = [] }: DataCopy): readonly Findin
       severity: 'note',
       problem: `The home of ${dataText(name)} is ${hostname}, which is drained. Before you retire that node, ${text}.`,
     }));
+}
+
+function besideShared({ name, hostname }: DataCopy, shared: DataCopy | undefined): readonly Finding[] {
+  if (shared === undefined) {
+    return [];
+  }
+  return [
+    {
+      ...SHOWN,
+      severity: 'warning',
+      subject: { kind: 'data', name },
+      aspect: `local on ${hostname}`,
+      problem: `The volume ${name} is local on ${hostname}, but ${shared.hostname} has it from a plugin or a file server. Their files differ: keep one of the two.`,
+    },
+  ];
 }
 
 function runApart({ name, hostname, users, apart }: DataCopy): Finding {

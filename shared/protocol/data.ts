@@ -58,7 +58,10 @@ export interface DataNames {
 }
 
 /** All that a worker may learn of other nodes' data. */
-export type DataHome = Pick<DataCopy, 'name' | 'nodeId' | 'hostname'>;
+export interface DataHome extends Pick<DataCopy, 'name' | 'nodeId' | 'hostname'> {
+  /** The name has no home, and this plugin of the node has a volume of that name. */
+  readonly plugin?: string;
+}
 
 export interface DataHomes {
   readonly homes: readonly DataHome[];

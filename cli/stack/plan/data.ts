@@ -39,6 +39,7 @@ export function dataPlaces(
     copies.filter(({ State }) => State === 'left'),
     ({ Name }) => Name,
   );
+  const shared = new Set(copies.filter(({ State }) => State === 'shared').map(({ Name }) => Name));
   return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
     const slots = name.includes('{{') ? Math.max(1, writer?.spec.Mode?.Replicated?.Replicas ?? 1) : 1;
@@ -61,18 +62,21 @@ export function dataPlaces(
       path: volumeLabels(writer.mount)[PROJECT_PATH_LABEL],
       users: [...new Set(users.map(({ spec }) => spec.Name))],
       nodes,
-      where: nodes.length > 0 ? `on ${nodes.join(', ')}` : `${outlook(writer)}${caveat}`,
+      where: nodes.length > 0 ? `on ${nodes.join(', ')}` : `${outlook(writer, shared.has(name))}${caveat}`,
     };
   });
 }
 
-function outlook(use: Use): string {
+function outlook(use: Use, isShared: boolean): string {
   const driver = use.mount.VolumeOptions?.DriverConfig?.Name || 'local';
   if (driver !== 'local') {
     return `kept by the plugin ${driver}`;
   }
   if (isOnServer(use.mount)) {
     return 'on its file server';
+  }
+  if (isShared) {
+    return 'on shared storage';
   }
   if (isSpread(use) || volumeLabels(use.mount)['skein.wait-for-data'] === 'false') {
     return 'a copy on each node that needs it';

@@ -27,6 +27,7 @@ import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
 import { sendStream } from '../streams/streaming.ts';
 import { checkTwins } from '../volumes/empty_twins.ts';
+import { refuseMissingVolume } from '../volumes/missing_volume.ts';
 import type { VolumeBackend } from '../volumes/volumes.ts';
 import { containerLog } from './container_log.ts';
 
@@ -67,7 +68,7 @@ export function containerRoutes(
     refusePlatform(backend, config.spec.image, platform);
     const name = query.string('name').replace(/^\//, '') || freeName(backend, random);
     const twins = await checkTwins(backend, config.spec.mounts, callContext(reply).signal);
-    const container = await containers.create(config, name);
+    const container = await containers.create(config, name).catch(refuseMissingVolume);
     const image = platform === '' ? images.find(config.spec.image) : undefined;
     const warnings = [
       ...dropped,

@@ -6,7 +6,7 @@ import type { LocalVolumes } from '../../../worker/volume/local_volumes.ts';
 import { isKept } from '../../../worker/volume/marks/kept.ts';
 import { judgeNewVolume } from '../access/intents.ts';
 import type { ClusterBackend } from '../backend.ts';
-import { homesElsewhere } from './empty_twins.ts';
+import { awaitReport, twinWarnings } from './empty_twins.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
 import { removeVolume } from './remove_volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
@@ -40,12 +40,14 @@ export function volumeRoutes(
       Buffer.from(random.bytes(NAME_BYTES)).toString('hex'),
     );
     await judgeNewVolume(node, reply, asked, () => volumes.find(asked.name));
-    const made = writeVolume(await volumes.create(asked));
+    const made = await volumes.create(asked);
+    const { signal } = callContext(reply);
+    const unreported = await awaitReport(node, made, signal);
     // Docker's answer has no warnings, so only a client that asks gets them.
-    const names = new Query(request).boolean('warnings') ? [asked.name] : [];
-    const homes = await homesElsewhere(node, names, callContext(reply).signal);
-    const Warnings = homes.map(({ fact }) => `${fact}. This is a separate volume`);
-    return reply.code(201).send({ ...made, ...(Warnings.length > 0 && { Warnings }) });
+    const Warnings = new Query(request).boolean('warnings')
+      ? [...unreported, ...(await twinWarnings(node, made, signal))]
+      : [];
+    return reply.code(201).send({ ...writeVolume(made), ...(Warnings.length > 0 && { Warnings }) });
   });
   app.post('/volumes/prune', async (request, reply) => {
     const takesAll = isOlderApi(request, '1.42');

@@ -5,6 +5,7 @@ import type { Task } from '../../../shared/model/task.ts';
 import { type Copy, dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import {
+  type DataHome,
   type DataHomes,
   type DataList,
   type DataNames,
@@ -25,7 +26,7 @@ import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/r
 import { releaseHome } from '../../homes/release.ts';
 import { awaitedHomes, replicaName } from '../../advice/waiters.ts';
 import { hostsText, listed } from '../../advice/words/waits.ts';
-import { isPinnedTo } from '../../homes/whereabouts.ts';
+import { isPinnedTo, siteOf } from '../../homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner } from '../call_runner.ts';
@@ -67,8 +68,11 @@ export class HomeCalls {
     if (names.length > MAX_LOCATED) {
       throw invalid(`name at most ${MAX_LOCATED} volumes or folders`);
     }
-    const homesOf = (view: ReadView, name: string) =>
-      bindingCopies(view, name).map(({ nodeId, hostname }) => ({ name, nodeId, hostname }));
+    const homesOf = (view: ReadView, name: string): readonly DataHome[] => {
+      const homes = bindingCopies(view, name).map(({ nodeId, hostname }) => ({ name, nodeId, hostname }));
+      const place = homes.length === 0 ? this.places.pluginPlace(name) : undefined;
+      return place === undefined ? homes : [{ name, ...siteOf(view, place.nodeId), plugin: place.plugin }];
+    };
     return this.calls.read(context, (view) => ({
       homes: names.flatMap((name) => homesOf(view, name)),
       ...(asksForUse && { isMounted: isMounted(view, names) }),

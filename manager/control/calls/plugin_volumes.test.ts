@@ -24,8 +24,6 @@ const driverOf = ({ task }: ServiceSpec) => task.container.mounts[0]?.volume?.dr
 
 test.each([
   ['no driver', mounting('data'), 'rclone'],
-  ['the local driver', mounting('data', { driver: { name: 'local', options: {} } }), 'local'],
-  ['a volume of its stack', mounting('data', { labels: { [STACK_LABEL]: 'shop' } }), undefined],
   ['another volume', mounting('other'), undefined],
 ])('a node reports the volume of a plugin, and a new service names %s', async (_, spec, driver) => {
   const { api, context, volumes } = await harness();
@@ -51,6 +49,51 @@ test.each([
     expect(driverOf(service.spec)).toBe(driver);
   },
 );
+
+const RCLONE = { driver: { name: 'rclone', options: {} } };
+const OF_STACK = { labels: { [STACK_LABEL]: 'shop' } };
+
+test.each([
+  ['the local driver', { driver: { name: 'local', options: {} } }],
+  ['a local volume of its stack', OF_STACK],
+  ['another plugin', { driver: { name: 'other', options: {} } }],
+])('a new service may not give the volume of a plugin %s', async (_, volume) => {
+  const { api, context, volumes } = await harness();
+  volumes.replace('n1', [REPORTED]);
+  await expect(api.createService({ spec: mounting('data', volume) }, context)).rejects.toThrow(
+    'keep the driver rclone, or use another name',
+  );
+});
+
+test.each([
+  ['drops its plugin', RCLONE, OF_STACK, 'running', 'keep the driver rclone'],
+  ['gets a plugin', {}, RCLONE, 'running', 'keep the driver local'],
+  ['corrects its plugin', { driver: { name: 'rclon', options: {} } }, RCLONE, 'pending', 'accepted'],
+] as const)(
+  'an update in which a mount %s is judged without reports',
+  async (_, first, later, state, answer) => {
+    const { api, context, store } = await harness();
+    const { id, meta, spec } = (await api.createService({ spec: mounting('data', first) }, context)).service;
+    const base = task({ id: 't1', serviceId: id, nodeId: 'n1', spec: spec.task });
+    const container = { containerId: 'c', pid: 1, exitCode: 0 };
+    const status = { ...base.status, state, ...(state === 'running' && { container }) };
+    await store.update((tx) => tx.create('task', { ...base, status }));
+    const update = {
+      ref: id,
+      version: meta.version,
+      spec: mounting('data', later),
+      rollback: 'none',
+    } as const;
+    expect(await api.updateService(update, context).then(() => 'accepted', String)).toContain(answer);
+  },
+);
+
+test('a node learns which plugin has a volume', async () => {
+  const { api, context, volumes } = await harness();
+  volumes.replace('n1', [REPORTED]);
+  const { homes } = await api.locateData({ names: ['data', 'other'] }, context);
+  expect(homes).toMatchObject([{ name: 'data', nodeId: 'n1', plugin: 'rclone' }]);
+});
 
 test('a node learns whether a service mounts a volume, also under a name with placeholders', async () => {
   const { api, context } = await harness();

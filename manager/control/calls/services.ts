@@ -39,6 +39,7 @@ import { completeOneOff } from './one_offs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
 import { checkHomes } from '../checks/homes.ts';
+import { checkDrivers } from '../checks/volume_drivers.ts';
 import { judgeProcessors } from '../checks/processors.ts';
 import { checkDomains } from '../checks/domains.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
@@ -230,6 +231,7 @@ function decideCreation(
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
+  checkDrivers(sources, spec);
   checkHomes({ view, now }, undefined, service);
   return {
     service: afterRequest(undefined, service, now),
@@ -260,6 +262,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
     ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
   ];
+  checkDrivers(sources, changed.spec, service);
   const switched = stoppedOrStarted(service, changed.spec, now);
   if (switched !== undefined) {
     return { service: switched, warnings };

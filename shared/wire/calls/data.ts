@@ -56,7 +56,12 @@ export const dataHomes = bytesCodec(
   ({ homes, isMounted }: DataHomes) => ({ homes: [...homes], isMounted }),
   ({ homes, isMounted }): DataHomes => ({
     ...(isMounted !== undefined && { isMounted }),
-    homes: homes.map(({ name, nodeId, hostname }) => ({ name, nodeId, hostname })),
+    homes: homes.map(({ name, nodeId, hostname, plugin }) => ({
+      name,
+      nodeId,
+      hostname,
+      ...(plugin !== undefined && { plugin }),
+    })),
   }),
 );
 

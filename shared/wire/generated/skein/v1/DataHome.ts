@@ -5,10 +5,14 @@ export interface DataHome {
   'name'?: (string);
   'nodeId'?: (string);
   'hostname'?: (string);
+  'plugin'?: (string);
+  '_plugin'?: "plugin";
 }
 
 export interface DataHome__Output {
   'name': (string);
   'nodeId': (string);
   'hostname': (string);
+  'plugin'?: (string);
+  '_plugin'?: "plugin";
 }
