@@ -34,7 +34,7 @@ describe.runIf(isWanted)('cluster up with a host without apt', { timeout: SERVER
   afterAll(async () => {
     await servers.stop();
     rmSync(folder, { recursive: true, force: true });
-  });
+  }, SERVER_LIMIT_MS);
 
   it('names the missing archive and programs, and changes no host', async () => {
     const { code, stderr } = await up();

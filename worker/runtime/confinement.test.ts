@@ -68,6 +68,21 @@ describe.runIf(able).each(runtimes)('confinement by %s', (name) => {
     expect(await output(`cat /m; ${writable('/m')}`, { mounts: [file] })).toBe('text');
   });
 
+  it("a health probe has the container's OOM score, and not that of the daemon", async () => {
+    const runtime = await host.runtime(name);
+    await runtime.create(host.container('c1', 'exec sleep 1000', { spec: { oomScoreAdj: 300 } }));
+    await runtime.startContainer('c1');
+    const command = ['/bin/sh', '-c', '[ "$(cat /proc/self/oom_score_adj)" = 300 ]'];
+    const times = { intervalMs: 1, timeoutMs: 30_000, startPeriodMs: 0, startIntervalMs: 1, retries: 1 };
+    const over = new AbortController();
+    const health = await new Promise((resolve) => {
+      const on = { clock: systemClock, log: silentLogger, runtime };
+      void monitorHealth(on, 'c1', { command, ...times }, 0, resolve, over.signal);
+    });
+    over.abort();
+    expect(health).toBe('healthy');
+  });
+
   it('an unlimited ulimit works, also for health probes', async () => {
     const ulimits = [{ name: 'core', soft: -1, hard: -1 }];
     const runtime = await host.runtime(name);

@@ -17,6 +17,7 @@ import type { RuntimeAbilities } from '../host/program_abilities.ts';
 import type { OciSpec } from '../spec/oci_spec.ts';
 import { CrunFilters } from './crun_filters.ts';
 import { MonitorMounts } from './monitor_mounts.ts';
+import { oomScoreIn, withOomScore } from './oom_score.ts';
 import { runProbe } from './probe_process.ts';
 import { SealedCrun } from './sealed_crun.ts';
 
@@ -200,7 +201,7 @@ export class OciRuntime {
   async exec(id: string, command: ProbeCommand, signal: AbortSignal): Promise<ExecResult> {
     const { file, args } = this.program(id);
     const probe = ['exec', '--process', command.processFile, '--pid-file', command.pidFile, id];
-    const line = { file, args: [...args, ...probe] };
+    const line = withOomScore({ file, args: [...args, ...probe] }, await oomScoreIn(command.processFile));
     const { clock } = this;
     return await withTimeLimit({ clock, limitMs: command.timeoutMs, signal }, (over) =>
       runProbe({ clock, pidFile: command.pidFile, run: (killed) => run(line, killed) }, over),

@@ -12,6 +12,7 @@ import { type SpawnedProcess, spawnProcess } from '../../kernel/process/spawn.ts
 import { parseAnswer } from '../conmon/conmon.ts';
 import { ContainerConsole } from '../conmon/console.ts';
 import type { CommandLine } from '../conmon/oci_runtime.ts';
+import { withOomScore } from '../conmon/oom_score.ts';
 import { runtimeFailed } from '../errors.ts';
 import { identifyProcess } from '../host/process_identity.ts';
 
@@ -102,18 +103,6 @@ export async function isMonitored(directory: string): Promise<boolean> {
   return (await identifyProcess(Number(pid))) !== undefined;
 }
 
-/**
- * crun ignores the OOM score in `process.json`. The command would inherit the one that conmon gives the runtime: 0, or
- * with later versions of conmon the daemon's low one.
- */
-function runtimeWithOomScore({ runtime, oomScoreAdj }: ExecMonitorRequest): CommandLine {
-  if (oomScoreAdj === undefined) {
-    return runtime;
-  }
-  const script = `echo ${oomScoreAdj} 2>/dev/null >/proc/self/oom_score_adj; exec "$@"`;
-  return { file: '/bin/sh', args: ['-c', script, 'sh', runtime.file, ...runtime.args] };
-}
-
 function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {
   try {
     return spawnProcess({
@@ -136,7 +125,7 @@ function begin(conmon: string, request: ExecMonitorRequest): SpawnedProcess {
 
 function execArguments(request: ExecMonitorRequest): readonly string[] {
   const { containerId, execId, directory } = request;
-  const runtime = runtimeWithOomScore(request);
+  const runtime = withOomScore(request.runtime, request.oomScoreAdj);
   return [
     '--api-version',
     '1',
