@@ -20,6 +20,9 @@ const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
 /** Longer than the usual grace periods of databases. */
 const STOP_WAIT = { everyMs: 250, limitMs: 120_000 };
 
+const LOOK_AT_BACKUPS =
+  'see `skein backup ls`. Backups leave out shared storage, such as the volumes of plugins';
+
 /** Restores as much as it can of what is not committed yet. @throws SkeinError `backup-failed` with all that is left */
 export async function restoreHomes(run: Run, restore: RestoreDetails): Promise<void> {
   const { node, restic, signal } = run;
@@ -154,7 +157,7 @@ async function untilReported(run: Run, nodeId: string, fetches: readonly Fetch[]
 /** The leader has worded the advice for a lost home, which leads to its last backup. */
 function lackText({ name, advice }: RestoredData, dump: Chosen | undefined, moment: Moment): string {
   if (dump === undefined) {
-    return `no backup has ${dataText(name)}: ${advice ? `its tasks wait until you ${advice.giveUp}` : 'see `skein backup ls`'}`;
+    return `no backup has ${dataText(name)}: ${advice ? `its tasks wait until you ${advice.giveUp}` : LOOK_AT_BACKUPS}`;
   }
   const flag = momentFlag(moment, dump.backup);
   const get = `get it with \`skein volume restore --stdout ${flag}${shellWord(name)}\`. ${BEFORE_LOADING}`;
