@@ -53,7 +53,10 @@ export const dataNames = bytesCodec(
 
 export const dataHomes = bytesCodec(
   messages.message('DataHomes'),
-  ({ homes, isMounted }: DataHomes) => ({ homes: [...homes], isMounted }),
+  ({ homes, isMounted }: DataHomes) => ({
+    homes: homes.map(({ name, nodeId, hostname, plugin }) => ({ name, nodeId, hostname, plugin })),
+    isMounted,
+  }),
   ({ homes, isMounted }): DataHomes => ({
     ...(isMounted !== undefined && { isMounted }),
     homes: homes.map(({ name, nodeId, hostname, plugin }) => ({
