@@ -81,8 +81,9 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
   it('the package has no dependency, no script and none of the calls of Linux', async () => {
     expect(readdirSync(laptop.installed)).not.toContain('node_modules');
     expect(readFileSync(join(laptop.installed, 'package.json'), 'utf8')).not.toMatch(/scripts|ependencies/);
+    // A script that `cluster up` sends to hosts looks for the folder koffi-linux-ARCH in their package.
     expect(readFileSync(join(laptop.installed, 'dist/cli/bundle.js'), 'utf8')).not.toMatch(
-      /koffi|libc\.so|\/proc\/self/,
+      /koffi(?!-linux-\$)|libc\.so|\/proc\/self/,
     );
   });
 

@@ -5,7 +5,7 @@ import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import Dockerode from 'dockerode';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { useCluster } from '../cluster/support/cluster.ts';
+import { useCluster, WEB_IMAGE } from '../cluster/support/cluster.ts';
 import { type Host, lab, stateOf } from '../cluster/support/lab.ts';
 import { service } from '../cluster/support/services.ts';
 
@@ -125,6 +125,8 @@ describe('what tools ask for', () => {
       Driver: 'overlay2',
       ServerVersion: expect.stringMatching(/^\d+\.\d+\.\d+$/),
     });
-    expect(await dockerIn('h2').listImages()).toHaveLength(1);
+    // The node may also keep a copy of the other node's image, which has no tag here.
+    const images = await dockerIn('h2').listImages();
+    expect(images.flatMap(({ RepoTags }) => RepoTags ?? [])).toContain(WEB_IMAGE);
   });
 });

@@ -21,10 +21,15 @@ const MAY_HOLD = [
   /^bin\/(skein|skeind|node_version\.js|libc_version\.js|cached_script\.js|ssh_command\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
   /^dist\/(cli|daemon|manager)\/bundle\.js\.\w+$/,
+  /^dist\/shared\/libraries\/[\w-]+\.cjs$/,
   /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
   /^proto\/\w+\.proto$/,
   /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
 ];
+
+/** The flags in the first line of the program. */
+const DAEMON_NODE_ARGUMENTS =
+  readFileSync(join(projectRoot, 'bin/skeind'), 'utf8').split('\n')[0]?.match(/--\S+/g) ?? [];
 
 const isFromGit = process.env['SKEIN_LONG_TESTS'] === '1';
 
@@ -85,7 +90,7 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
 
   it.each([
     ['cli', []],
-    ['daemon', []],
+    ['daemon', DAEMON_NODE_ARGUMENTS],
     ['manager', MANAGER_NODE_ARGUMENTS],
   ])('has compiled code of the %s that V8 accepts', async (program, flags) => {
     const code = 'require(process.argv[1]).load(process.argv[2]).script.cachedDataRejected';
