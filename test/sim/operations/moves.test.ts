@@ -19,6 +19,10 @@ it('a move has one result and its data is whole, wherever its leader dies', asyn
   let moves = 0;
   const move = async () => {
     const target = fleet.hosts.find((host) => host.role === 'worker' && host !== ledger.holderOf(account));
+    // A new leader refuses a move to a node that has not registered with it yet.
+    const isReady = () =>
+      fleet.leader()?.manager?.parts.store.view.get('node', target?.nodeId ?? '')?.status.state === 'ready';
+    expect(await terminal.until(SETTLE_MS, isReady)).toBe(true);
     const promised = account.rows;
     await day.volumes.move('rows', target?.nodeId ?? '');
     expect(await terminal.until(SETTLE_MS, isAtRest)).toBe(true);
