@@ -47,6 +47,8 @@ import { LocalVolumes } from '../worker/volume/local_volumes.ts';
 import { DataMarks } from '../worker/volume/marks/data_marks.ts';
 import { DiskMarkStorage } from '../worker/volume/marks/disk_storage.ts';
 import { pluginFolders } from '../worker/volume/plugins/discovery.ts';
+import { NodeMirrors } from '../worker/volume/mirror/node_mirrors.ts';
+import { killUsers } from './workload/kill_users.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
@@ -101,6 +103,7 @@ export interface DaemonParts {
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly volumeMoves: VolumeMoves;
+  readonly mirrors: NodeMirrors;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
   readonly requests: RequestFiles;
@@ -181,6 +184,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       ulimits: options.ulimits,
     },
   );
+  const mirrors = new NodeMirrors(
+    { clock, random, log: volumeLog, volumes, killUsers: (paths) => killUsers(runtime, paths) },
+    options,
+  );
   const { measures, counting } = createMeasures(clock, runtime);
   const sampler = createSampler({ clock, log, runtime }, root);
   const claims = createClaims(dependencies, root);
@@ -246,6 +253,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       generic: options.genericResources,
       networks: readHostNetworks(homeNamespace()),
       volumePlugins: volumes.plugins.names(),
+      mirrorPlugins: mirrors.plugins(),
     });
   const proxy = new HaproxyDriver(
     { clock, log: proxyLog, accessLog },
@@ -258,6 +266,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     images: clusterImages,
     volumes,
     marks,
+    mirrors,
     guardMounts,
     runtime,
     keptLogs,
@@ -311,6 +320,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     images,
     volumes,
     volumeMoves: new VolumeMoves({ clock, volumes }),
+    mirrors,
     runtime,
     keptLogs,
     requests,

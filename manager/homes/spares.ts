@@ -3,6 +3,7 @@ import { isSameMark } from '../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { mirrorOf } from '../mirrors/records.ts';
 import { isNodeAway } from './absent_nodes.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { lineageOf } from './marks.ts';
@@ -61,7 +62,8 @@ export function outlivesNode(sources: SpareSources, record: CopyRecord): boolean
   return (
     copy.state === 'home' &&
     copy.storage === 'local' &&
-    (lastBackupOf(sources.view, record) !== undefined ||
+    (mirrorOf(sources.view, spec.name, copy.nodeId)?.mirror !== undefined ||
+      lastBackupOf(sources.view, record) !== undefined ||
       sparesOf(sources, spec.name, copy).length > 0 ||
       namesakeWith(sources, spec.name, copy) !== undefined)
   );

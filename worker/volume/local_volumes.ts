@@ -16,7 +16,7 @@ import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
-import { mountsBelow } from '../kernel/mounts/mount_table.ts';
+import { mountedOf, mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { liveTreeSize } from '../kernel/files/tree_size.ts';
 import {
   ANONYMOUS_LABEL,
@@ -27,6 +27,7 @@ import {
 } from './api.ts';
 import {
   badVolume,
+  mirrorNotOpen,
   volumeDiffers,
   volumeInUse,
   volumeNotFound,
@@ -65,6 +66,13 @@ export interface LocalVolumesDependencies {
   readonly newMounter?: () => Pick<Mounter, 'mount' | 'unmount'>;
 }
 
+/** Both run in the volume's turn, and only for a volume that no container uses. */
+export interface MirrorHooks {
+  beforeRemoval(volume: LocalVolume): Promise<void>;
+  /** @returns the record of a plain volume with the same files */
+  copyOut(volume: LocalVolume): Promise<VolumeDefinition>;
+}
+
 export interface LocalVolumesOptions {
   readonly root: string;
   /** Where plugins make themselves known. Absent: nowhere. */
@@ -90,6 +98,7 @@ export class LocalVolumes {
   /** Two volumes that chose a project at the same time would share one limit. */
   private readonly projects = new WorkQueue();
   private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
+  private mirrors: MirrorHooks | undefined;
   private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
   private afterInstall: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
@@ -230,6 +239,28 @@ export class LocalVolumes {
     });
   }
 
+  /**
+   * Changes a volume in its turn, so no container mounts it meanwhile.
+   * @param change gives its next record, or undefined to keep it. `gone` forgets it, and is no person's removal
+   */
+  rewrite(
+    name: string,
+    change: (volume: LocalVolume) => Promise<VolumeDefinition | 'gone' | undefined>,
+  ): Promise<void> {
+    return this.definitions.run(name, async () => {
+      const volume = await this.records.get(name);
+      const next = volume && (await change(volume));
+      if (volume !== undefined && next !== undefined) {
+        await (next === 'gone' ? this.records.remove(name) : this.records.save(next, volume.usedAt));
+        this.changed();
+      }
+    });
+  }
+
+  useMirrors(mirrors: MirrorHooks): void {
+    this.mirrors = mirrors;
+  }
+
   /** Names the work that follows each removal, before anybody hears of it. */
   onRemoved(work: (volume: LocalVolume) => Promise<void>): void {
     this.afterRemoval = work;
@@ -269,7 +300,13 @@ export class LocalVolumes {
   install(id: string, name: string): Promise<string> {
     const aside = asideName(name, id);
     return this.definitions.run(name, async () => {
-      if ((await this.records.get(name))?.arrivedBy !== id) {
+      const old = await this.records.get(name);
+      if (old?.arrivedBy !== id) {
+        if (old?.mirror !== undefined && this.mirrors !== undefined && this.runningOn(name).length === 0) {
+          // Without its mark no task starts on it, while the leader still takes it for mirrored.
+          const { note: _, ...plain } = await this.mirrors.copyOut(old);
+          await this.records.save({ ...plain, isWritten: true }, old.usedAt);
+        }
         const users = [...(await mountsBelow(join(this.directory, name))), ...this.runningOn(name)];
         if (users.length > 0) {
           throw volumeNotReplaced(name, users);
@@ -361,12 +398,24 @@ export class LocalVolumes {
     shown: EventAttributes = {},
   ): Promise<void> {
     const { fileSystem } = planOf(volume);
-    if (fileSystem !== undefined) {
+    const { name, mountpoint } = volume;
+    const see = () => this.seen.set(container, (this.seen.get(container) ?? new Set<string>()).add(name));
+    if (fileSystem === undefined) {
+      // Its files may be on their way to a mirrored disk, or off it.
+      await this.definitions.run(name, async () => {
+        if (
+          (await this.records.get(name))?.mirror !== undefined &&
+          (await mountedOf([mountpoint])).size === 0
+        ) {
+          throw mirrorNotOpen(name);
+        }
+        see();
+      });
+    } else {
       signal.throwIfAborted();
       await untilAborted(this.mounts.join(volume, fileSystem, container), signal);
+      see();
     }
-    const names = this.seen.get(container) ?? new Set();
-    this.seen.set(container, names.add(volume.name));
     this.emitOf(volume, 'mount', { ...shown, container: shownId(container) });
   }
 
@@ -445,6 +494,9 @@ export class LocalVolumes {
   /** Runs in the volume's turn. */
   private async drop(name: string): Promise<void> {
     const volume = await this.inspect(name);
+    if (!this.holders.has(name)) {
+      await this.mirrors?.beforeRemoval(volume);
+    }
     await this.requireUnused(name);
     await this.records.remove(name);
     await this.afterRemoval(volume).catch((error: unknown) =>
@@ -518,6 +570,9 @@ export class LocalVolumes {
     const { name } = volume;
     const before = planOf(volume);
     const next = planOf(request);
+    if (volume.mirror !== undefined) {
+      throw volumeDiffers(name, 'has a mirror');
+    }
     if (before.fileSystem === undefined && next.fileSystem === undefined) {
       return this.write({ ...volume, options: request.options });
     }

@@ -108,6 +108,7 @@ function factOf(
     case 'issuers':
     case 'access':
     case 'alerting':
+    case 'mirror':
     case 'operation':
     case 'stack':
     case 'release':

@@ -23,6 +23,8 @@ export interface ExpectedData {
    * `any`: the generation begins with this task, on whatever the node has or on a new volume, unless it has begun already.
    */
   readonly accepts: 'marked' | 'unmarked' | 'any';
+  /** With `any`: the task makes no new volume, because the leader is about to make it on the disk of a mirror. */
+  readonly awaitsMirror?: true;
 }
 
 /** How the data on a node differs from the data that was last written. */

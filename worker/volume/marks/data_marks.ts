@@ -17,12 +17,12 @@ import {
   type NodeMark,
 } from '../../../shared/model/volumes/mark.ts';
 import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
-import type { DataNote, DataSight, MarkStorage } from './api.ts';
+import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { hasChangedPlace, isBesideArrival, nextNote, troubleOf, troubleText } from './judge.ts';
 import type { DataUser } from './kept.ts';
 
 /** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
-const LOOK_AGAIN_MS = 2_000;
+const LOOK_AGAIN_MS = 1_000;
 /** The same for data that no task waits for. */
 const EXAMINE_MS = 60_000;
 
@@ -181,6 +181,12 @@ export class DataMarks implements Startable {
 
   private async firstTrouble(data: readonly ExpectedData[]): Promise<string> {
     for (const expected of data) {
+      if (
+        expected.awaitsMirror &&
+        (await this.dependencies.storage.look(expected.name)).place !== MIRRORED_PLACE
+      ) {
+        return `waits until the mirror of volume ${expected.name} is made: see \`skein doctor\` if that lasts`;
+      }
       const trouble = await this.check(expected);
       if (trouble !== undefined) {
         return troubleText(expected.name, trouble);

@@ -1,0 +1,173 @@
+// Begins the operation that makes, grows, moves or ends a mirror, or says why it cannot begin.
+import { binarySize } from '../../shared/formats/units.ts';
+import { newId } from '../../shared/ids.ts';
+import { dataClaim } from '../../shared/model/operation.ts';
+import { MAX_MIRRORS, type Mirror, type MirrorWork } from '../../shared/model/volumes/mirror.ts';
+import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
+import { shellWord } from '../../shared/text.ts';
+import { type Cargo, cargoOf } from '../data_moves/plan/move_plan.ts';
+import { copyOn } from '../homes/records.ts';
+import type { Site } from '../homes/whereabouts.ts';
+import { beginOperation } from '../operations/records.ts';
+import type { ReadView } from '../store/api.ts';
+import { serves } from './decide.ts';
+import { chooseMirrorNode, clusterProblem, diskProblem, mirrorNodeProblem } from './fitness.ts';
+import type { MirrorWriter } from './next_record.ts';
+import {
+  endsOf,
+  inNextEpoch,
+  type MirrorOperation,
+  mirrorOf,
+  openChangeOf,
+  putMirror,
+  reportOf,
+  withMirrorOn,
+} from './records.ts';
+
+/** As for a move. */
+const MAX_VOLUMES = 50;
+
+export interface Wish {
+  readonly name: string;
+  readonly home: Site;
+  /** 0: as it is. */
+  readonly sizeBytes: number;
+  /** Absent: as it is, or any. */
+  readonly node?: Site | undefined;
+  readonly isLabelled: boolean;
+  readonly author: string;
+}
+
+/** @returns the operation, or why there is none */
+export function beginMirror(on: MirrorWriter, wish: Wish): MirrorOperation | string {
+  const { tx } = on;
+  const cargo = cargoOf(tx, [wish.name], wish.home.nodeId);
+  const [present, other] = new Set(cargo.names.flatMap((name) => mirrorOf(tx, name, wish.home.nodeId) ?? []));
+  if (other !== undefined) {
+    return `its group has two mirrors: end one with \`skein volume mirror --off ${shellWord(other.names[0] ?? '')}\``;
+  }
+  const problem = clusterProblem(tx) ?? groupProblem(tx, cargo, wish.home);
+  const record =
+    problem ?? (present === undefined ? made(on, wish, cargo) : changed(on, present, wish, cargo));
+  if (typeof record === 'string') {
+    return record;
+  }
+  if (present === undefined) {
+    tx.create('mirror', record);
+  } else {
+    putMirror(tx, record);
+  }
+  return begin(on, { mirrorId: record.id, names: cargo.names, isEnd: false }, wish.author);
+}
+
+export function beginEnd(on: MirrorWriter, record: Mirror, author: string): MirrorOperation | string {
+  return (
+    busyProblem(on, record) ?? begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author)
+  );
+}
+
+function begin(
+  { tx, random }: MirrorWriter,
+  work: Omit<MirrorWork, 'phase'>,
+  author: string,
+): MirrorOperation {
+  const operation = beginOperation(tx, {
+    id: newId(random),
+    subject: `${work.names.join(', ')}${work.isEnd ? ' off' : ''}`,
+    claims: work.names.map(dataClaim),
+    author,
+    kind: 'mirror',
+    mirror: { ...work, phase: 'preparing' },
+  });
+  // An operation keeps its kind.
+  return operation as MirrorOperation;
+}
+
+function groupProblem(view: ReadView, { names }: Cargo, home: Site): string | undefined {
+  const folder = names.find(isFolder);
+  if (folder !== undefined) {
+    return `its services also need the bound folder ${folder}, which no mirror takes: keep those files in a volume`;
+  }
+  const troubled = names.find((name) => copyOn(view, name, home.nodeId)?.trouble !== undefined);
+  if (troubled !== undefined) {
+    return `${home.hostname} does not have the ${dataText(troubled)} that was last written: see \`skein doctor\``;
+  }
+  return names.length > MAX_VOLUMES ? `its group has more than ${MAX_VOLUMES} volumes` : undefined;
+}
+
+function busyProblem({ tx, places }: MirrorWriter, record: Mirror): string | undefined {
+  const open = openChangeOf(tx, record.id);
+  if (open !== undefined) {
+    return `its mirror is being changed: wait, or run \`skein operation cancel ${open.id}\``;
+  }
+  return serves(reportOf(places.mirrors, record, record.home)) && record.state !== 'parting'
+    ? undefined
+    : `its home ${record.home.hostname} does not serve it now: see \`skein doctor\``;
+}
+
+function made({ tx, places, random }: MirrorWriter, wish: Wish, cargo: Cargo): Mirror | string {
+  const { home, sizeBytes, node } = wish;
+  const sources = { view: tx, places };
+  const taken = new Set(Array.from(tx.all('mirror'), ({ number }) => number));
+  const number = Array.from({ length: MAX_MIRRORS }, (_, index) => index).find((one) => !taken.has(one));
+  if (number === undefined) {
+    return `a cluster takes ${MAX_MIRRORS} mirrors: end one with \`skein volume mirror --off NAME\``;
+  }
+  if (sizeBytes === 0) {
+    return 'a new mirror needs a size: add --size, such as --size 20g';
+  }
+  const planned = { home, sizeBytes, former: [] };
+  const mirror =
+    diskProblem(sources, home, sizeBytes) ??
+    (node
+      ? (mirrorNodeProblem(sources, planned, cargo, node) ?? node)
+      : chooseMirrorNode(sources, planned, cargo));
+  if (typeof mirror === 'string') {
+    return mirror;
+  }
+  return {
+    ...planned,
+    id: newId(random),
+    meta: { version: 0, createdAt: tx.now, updatedAt: tx.now },
+    names: cargo.names,
+    held: [],
+    number,
+    isLabelled: wish.isLabelled,
+    isNew: true,
+    state: 'alone',
+    epoch: 1,
+    changedAt: tx.now,
+    mirror,
+    linkKey: '',
+    wasCurrent: false,
+    copy: 1,
+    needsFullCopy: false,
+  };
+}
+
+function changed(on: MirrorWriter, record: Mirror, wish: Wish, cargo: Cargo): Mirror | string {
+  const { tx, places } = on;
+  const sources = { view: tx, places };
+  const sizeBytes = wish.sizeBytes || record.sizeBytes;
+  if (sizeBytes < record.sizeBytes) {
+    return `its mirror has ${binarySize(record.sizeBytes)}, and cannot shrink: end it with --off, and make a smaller one`;
+  }
+  const next = {
+    ...record,
+    sizeBytes,
+    names: [...new Set([...record.names, ...cargo.names])].sort(),
+    isLabelled: record.isLabelled || wish.isLabelled,
+  };
+  const node = wish.node?.nodeId === record.mirror?.nodeId ? undefined : wish.node;
+  const growing = sizeBytes === record.sizeBytes ? [] : node ? [record.home] : endsOf(record);
+  const problem =
+    busyProblem(on, record) ??
+    growing.map((end) => diskProblem(sources, end, sizeBytes - record.sizeBytes)).find(Boolean) ??
+    (node && mirrorNodeProblem(sources, next, cargo, node));
+  if (problem !== undefined || node === undefined) {
+    return problem ?? next;
+  }
+  // The home has said just now that it has all the data, but it must say so again with the link cut.
+  const { behindSince: _, ...moved } = inNextEpoch(tx, withMirrorOn(next, node), { state: 'parting' });
+  return moved;
+}

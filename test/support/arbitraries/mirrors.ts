@@ -1,0 +1,41 @@
+// Arbitraries of the record of a mirror, and of the operation that changes one.
+import fc from 'fast-check';
+import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
+import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';
+import { count, id, meta, record, text, texts, time } from './values.ts';
+
+const end = record<MoveEnd>({ nodeId: id, hostname: text });
+
+export const mirror = record<Mirror>(
+  {
+    id,
+    meta,
+    names: texts,
+    held: fc.array(record<HeldVolume>({ name: text, origin: text }), { maxLength: 2 }),
+    sizeBytes: fc.maxSafeNat(),
+    number: fc.nat(63),
+    isLabelled: fc.boolean(),
+    isNew: fc.boolean(),
+    state: fc.constantFrom('alone', 'copying', 'current', 'parting', 'unknown', 'ended'),
+    epoch: count,
+    changedAt: time,
+    home: end,
+    mirror: end,
+    former: fc.array(record<FormerNode>({ nodeId: id, hostname: text, keepsFiles: fc.boolean() }), {
+      maxLength: 2,
+    }),
+    linkKey: text,
+    wasCurrent: fc.boolean(),
+    behindSince: time,
+    copy: count,
+    needsFullCopy: fc.boolean(),
+  },
+  ['mirror', 'behindSince'],
+);
+
+export const mirrorWork = record<MirrorWork>({
+  mirrorId: text,
+  names: texts,
+  isEnd: fc.boolean(),
+  phase: fc.constantFrom('preparing', 'converting', 'syncing'),
+});

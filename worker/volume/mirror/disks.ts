@@ -1,0 +1,106 @@
+// The mirrored disks of this node, as the leader calls them. It knows no kernel and no file.
+import { withTimeLimit } from '../../../shared/async/time_limit.ts';
+import { untilAborted } from '../../../shared/async/until_aborted.ts';
+import type { Clock } from '../../../shared/clock.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import type { Logger } from '../../../shared/log.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import type { Conversion, DiskOrder, MirrorSteps, NodeDisks } from '../../../shared/protocol/mirrors.ts';
+import type { DiskDevice, DiskFiles, Kept } from './api.ts';
+import { MirrorDisk } from './disk.ts';
+
+/** Most orders take less, so the answer shows their result. */
+const SETTLE_MS = 1_500;
+const HALT_MS = 20_000;
+
+export interface MirrorDisksDependencies {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly partsOf: (kept: Kept) => { readonly device: DiskDevice; readonly files: DiskFiles };
+  readonly freeBytes: () => Promise<number>;
+}
+
+export class MirrorDisks implements MirrorSteps {
+  private readonly dependencies: MirrorDisksDependencies;
+  private readonly disks = new Map<Id, MirrorDisk>();
+
+  /** @param stored what an earlier skeind has kept */
+  constructor(dependencies: MirrorDisksDependencies, stored: readonly Kept[]) {
+    this.dependencies = dependencies;
+    for (const kept of stored) {
+      this.add(kept);
+    }
+  }
+
+  async sync(orders: readonly DiskOrder[]): Promise<NodeDisks> {
+    this.forgetGone();
+    for (const order of orders.filter(({ id, role }) => role !== 'former' && !this.disks.has(id))) {
+      this.add(MirrorDisk.keptOf(order));
+    }
+    await this.within(
+      SETTLE_MS,
+      [...this.disks].map(([id, disk]) => disk.follow(orders.find((order) => order.id === id))),
+    );
+    this.forgetGone();
+    const freeBytes = await this.dependencies.freeBytes();
+    return { freeBytes, disks: await Promise.all([...this.disks.values()].map((disk) => disk.report())) };
+  }
+
+  measure(conversion: Conversion & { readonly isEnd: boolean }, asked: AbortSignal): Promise<void> {
+    return this.require(conversion.id).convert(conversion, asked, (files, signal) =>
+      files.measure(conversion, signal),
+    );
+  }
+
+  putIn(conversion: Conversion, asked: AbortSignal): Promise<void> {
+    return this.require(conversion.id).convert(conversion, asked, (files, signal) =>
+      files.putIn(conversion, signal),
+    );
+  }
+
+  takeOut(conversion: Conversion, asked: AbortSignal): Promise<void> {
+    return this.require(conversion.id).convert(conversion, asked, (files, signal) =>
+      files.takeOut(conversion, signal),
+    );
+  }
+
+  /** For a node that has left its cluster. */
+  halt(): Promise<void> {
+    return this.within(
+      HALT_MS,
+      [...this.disks.values()].map((disk) => disk.halt()),
+    );
+  }
+
+  openIds(): readonly Id[] {
+    return [...this.disks].filter(([, disk]) => disk.isOpen).map(([id]) => id);
+  }
+
+  private add(kept: Kept): void {
+    const { log, partsOf } = this.dependencies;
+    this.disks.set(kept.id, new MirrorDisk({ log, ...partsOf(kept) }, kept));
+  }
+
+  private forgetGone(): void {
+    for (const [id, { isGone }] of this.disks) {
+      if (isGone) {
+        this.disks.delete(id);
+      }
+    }
+  }
+
+  private require(id: Id): MirrorDisk {
+    const disk = this.disks.get(id);
+    if (disk === undefined) {
+      throw new SkeinError('unavailable', 'mirror-not-open', 'this node does not have the mirrored disk');
+    }
+    return disk;
+  }
+
+  /** The work goes on after the limit. */
+  private async within(limitMs: number, work: readonly Promise<void>[]): Promise<void> {
+    await withTimeLimit({ clock: this.dependencies.clock, limitMs }, (signal) =>
+      untilAborted(Promise.all(work), signal),
+    ).catch(() => undefined);
+  }
+}
