@@ -1,15 +1,16 @@
 // Arbitraries of the record of a mirror, and of the operation that changes one.
 import fc from 'fast-check';
+import type { Meta } from '../../../shared/model/meta.ts';
 import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
 import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';
-import { count, id, meta, record, text, texts, time } from './values.ts';
+import { count, id, record, text, texts, time } from './values.ts';
 
 const end = record<MoveEnd>({ nodeId: id, hostname: text });
 
 export const mirror = record<Mirror>(
   {
     id,
-    meta,
+    meta: record<Meta>({ version: count, createdAt: time, updatedAt: time }),
     names: texts,
     held: fc.array(record<HeldVolume>({ name: text, origin: text }), { maxLength: 2 }),
     sizeBytes: fc.maxSafeNat(),
