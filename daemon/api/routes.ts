@@ -47,6 +47,7 @@ import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/vo
 import { operationRoutes } from './operations/operations.ts';
 import { dataMoveRoutes } from './volumes/data_moves.ts';
 import { type MirrorStepBackend, mirrorStepRoutes } from './volumes/mirror_steps.ts';
+import { mirrorRoutes } from './volumes/mirrors.ts';
 import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
 import { type LogSearchBackend, logSearchRoutes } from './logs/routes.ts';
 
@@ -111,6 +112,7 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   operationRoutes,
   stackRoutes,
   moveStepRoutes,
+  mirrorRoutes,
   mirrorStepRoutes,
   containerRoutes,
   containerChangeRoutes,

@@ -1,6 +1,7 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { listedMirror } from '../../test/support/arbitraries/mirrors.ts';
 import * as model from '../../test/support/arbitraries/objects.ts';
 import * as protocol from '../../test/support/arbitraries/protocols.ts';
 import { listedTask } from '../../test/support/arbitraries/siblings.ts';
@@ -36,6 +37,7 @@ const dataMoves = record({
   ),
   notes: values.texts,
 });
+const mirrorAnswer = record({ operationId: values.text, notes: values.texts });
 const operationView = record({
   ...model.operationFields,
   kind: fc.constantFrom('move'),
@@ -173,6 +175,20 @@ const control: Cases<typeof controlMethods> = {
   ],
   listDataMoves: [nothing, dataMoves],
   cancelDataMove: [record({ ref: values.text, author: values.text }), done],
+  listMirrors: [nothing, list(listedMirror)],
+  changeMirror: [
+    record({
+      name: values.text,
+      from: values.text,
+      sizeBytes: fc.maxSafeNat(),
+      node: values.text,
+      isEnd: fc.boolean(),
+      isForced: fc.boolean(),
+      author: values.text,
+    }),
+    mirrorAnswer,
+  ],
+  promoteMirror: [record({ name: values.text, node: values.text, dryRun: fc.boolean() }), mirrorAnswer],
   listOperations: [nothing, list(operationView)],
   getOperation: [record({ ref: values.text, after: values.text }), operationView],
   cancelOperation: [record({ ref: values.text, author: values.text }), done],

@@ -43,6 +43,8 @@ const ACTIONS: Readonly<Record<string, string>> = {
   'POST /skein/backups/restore': 'volume restore',
   'POST /skein/volumes/moves': 'volume move',
   'DELETE /skein/volumes/moves/:name': 'volume move cancel',
+  'POST /skein/mirrors': 'volume mirror',
+  'POST /skein/mirrors/promote': 'volume promote',
   'DELETE /skein/services/:id/rebalance': 'service rebalance cancel',
   'PUT /volumes/:name': 'volume update',
   'PUT /skein/node/volumes/:name': 'volume update',

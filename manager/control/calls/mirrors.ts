@@ -49,6 +49,7 @@ export class MirrorCalls {
       throw invalid('--off takes no size and no node, and only --off takes --force');
     }
     return this.calls.write(context, (tx) => {
+      this.calls.wardenOf(context, tx)?.requireVolume(name);
       const on = { tx, places: this.places, random: this.calls.random };
       if (isForced) {
         return abandon(on, idleMirrorOf({ view: tx, places: this.places }, name));
@@ -69,6 +70,7 @@ export class MirrorCalls {
 
   promote({ name, node, dryRun }: PromoteRequest, context: CallContext): Promise<MirrorAnswer> {
     const choose = (view: ReadView) => {
+      this.calls.wardenOf(context, view)?.requireVolume(name);
       const sources = { view, places: this.places };
       const nodeId = node === '' ? undefined : resolve(view, 'node', node).id;
       const promotion = choosePromotion(sources, idleMirrorOf(sources, name), nodeId);

@@ -3,9 +3,11 @@ import fc from 'fast-check';
 import type { Meta } from '../../../shared/model/meta.ts';
 import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
 import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';
+import type { ListedMirror } from '../../../shared/protocol/mirrors.ts';
 import { count, id, record, text, texts, time } from './values.ts';
 
 const end = record<MoveEnd>({ nodeId: id, hostname: text });
+const state = fc.constantFrom('alone', 'copying', 'current', 'parting', 'unknown', 'ended');
 
 export const mirror = record<Mirror>(
   {
@@ -17,7 +19,7 @@ export const mirror = record<Mirror>(
     number: fc.nat(63),
     isLabelled: fc.boolean(),
     isNew: fc.boolean(),
-    state: fc.constantFrom('alone', 'copying', 'current', 'parting', 'unknown', 'ended'),
+    state,
     epoch: count,
     changedAt: time,
     home: end,
@@ -40,3 +42,22 @@ export const mirrorWork = record<MirrorWork>({
   isEnd: fc.boolean(),
   phase: fc.constantFrom('preparing', 'converting', 'syncing'),
 });
+
+export const listedMirror = record<ListedMirror>(
+  {
+    id,
+    names: texts,
+    sizeBytes: fc.maxSafeNat(),
+    port: fc.nat(65_535),
+    state,
+    homeId: id,
+    home: text,
+    mirrorId: text,
+    mirror: text,
+    isServing: fc.boolean(),
+    leftBytes: fc.maxSafeNat(),
+    behindSince: time,
+    risk: text,
+  },
+  ['behindSince'],
+);
