@@ -13,7 +13,7 @@ export function mirrorStepsAt(open: () => Duplex): MirrorSteps {
   return {
     sync: async (orders, signal) => readDisks(await ask('sync', { orders }, signal)),
     measure: convert('measure'),
-    putIn: convert('putIn'),
-    takeOut: convert('takeOut'),
+    putIn: convert('insert'),
+    takeOut: convert('extract'),
   };
 }

@@ -8,6 +8,8 @@ import { VOLUME_NAME } from '../../../worker/volume/volume_records.ts';
 import { isFromManager } from '../client_name.ts';
 import { body, callContext } from '../request.ts';
 
+const CONVERSIONS = { measure: 'measure', insert: 'putIn', extract: 'takeOut' } as const;
+
 export interface MirrorStepBackend {
   readonly mirrorSteps: () => Promise<MirrorSteps>;
 }
@@ -31,7 +33,7 @@ export function mirrorStepRoutes(app: FastifyInstance, backend: MirrorStepBacken
     if (!conversion.volumes.every(({ name }) => VOLUME_NAME.test(name))) {
       throw badVolume('a step needs the names of its volumes');
     }
-    await steps[step](conversion, signal);
+    await steps[CONVERSIONS[step]](conversion, signal);
     return {};
   });
 }
