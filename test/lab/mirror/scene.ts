@@ -38,7 +38,9 @@ export class MirrorScene {
   }
 
   async open(): Promise<void> {
-    await Promise.all(this.cluster.hosts.map((host) => this.skein(host, `load -q -i ${IMAGE_FILE}`)));
+    await Promise.all(
+      this.cluster.hosts.map((host) => this.skein(host, `import ${IMAGE_FILE} postgres:test`)),
+    );
     await this.deploy('256m');
     this.writers.start(this.cluster.hosts);
   }

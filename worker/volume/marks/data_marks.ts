@@ -71,14 +71,15 @@ export class DataMarks implements Startable {
   async awaitData(
     data: readonly ExpectedData[],
     signal: AbortSignal,
-    onWait: (reason: string) => void,
+    onWait: (reason: string, isPassing: boolean) => void,
   ): Promise<void> {
     let told = '';
     for (;;) {
-      const reason = await this.firstTrouble(data);
+      const passing = await this.firstUnmirrored(data);
+      const reason = passing ?? (await this.firstTrouble(data));
       if (reason !== told) {
         told = reason;
-        onWait(reason);
+        onWait(reason, passing !== undefined);
       }
       if (reason === '') {
         return;
@@ -179,14 +180,17 @@ export class DataMarks implements Startable {
     }
   }
 
+  private async firstUnmirrored(data: readonly ExpectedData[]): Promise<string | undefined> {
+    for (const { name } of data.filter(({ awaitsMirror }) => awaitsMirror)) {
+      if ((await this.dependencies.storage.look(name)).place !== MIRRORED_PLACE) {
+        return `waits until the mirror of volume ${name} is made: see \`skein doctor\` if that lasts`;
+      }
+    }
+    return undefined;
+  }
+
   private async firstTrouble(data: readonly ExpectedData[]): Promise<string> {
     for (const expected of data) {
-      if (
-        expected.awaitsMirror &&
-        (await this.dependencies.storage.look(expected.name)).place !== MIRRORED_PLACE
-      ) {
-        return `waits until the mirror of volume ${expected.name} is made: see \`skein doctor\` if that lasts`;
-      }
       const trouble = await this.check(expected);
       if (trouble !== undefined) {
         return troubleText(expected.name, trouble);
