@@ -21,6 +21,7 @@ import { restoreWaitMs } from '../homes/marks.ts';
 import { copyOn } from '../homes/records.ts';
 import { moveHold } from '../data_moves/plan/move_hold.ts';
 import { drbdProblem } from '../mirrors/fitness.ts';
+import { mirrorOf } from '../mirrors/records.ts';
 import { hasMirrorLabel, wantsMirror } from '../mirrors/labels.ts';
 import { choiceText, foundWaitText, homeWaitText } from '../advice/waiters.ts';
 import type { Findings } from '../store/path_survey.ts';
@@ -197,6 +198,8 @@ export class HomePlacement {
     const near = new Set(group.near);
     const wishes: readonly ((entry: NodeEntry) => boolean)[] = [
       ({ node }) => !isMirrored || drbdProblem(node) === undefined,
+      // The disk may have been made for a task that was replaced before its start.
+      ({ node }) => data.some(({ name }) => mirrorOf(view, name, node.id)),
       (entry) => entry.penalty(this.demand, this.now) === 0,
       ({ node }) => services.every(({ spec }) => suitsTask(spec.task, node)),
       ({ node }) => near.has(node.id),
