@@ -18,6 +18,7 @@ export function connectionTo(host: Host, port = 5432): string {
 export class Writers {
   readonly acknowledged: { readonly id: number; readonly host: Host; readonly at: number }[] = [];
   sent = 0;
+  private readonly givenUp = new Set<number>();
   private readonly ending = new AbortController();
   private runs: readonly Promise<void>[] = [];
 
@@ -35,7 +36,14 @@ export class Writers {
     const promised = this.acknowledged.map(({ id }) => id);
     const { stdout } = await run('psql', [connectionTo(host), '-XAtc', 'select id from written']);
     const served = new Set(stdout.split('\n').map(Number));
-    return promised.filter((id) => !served.has(id));
+    return promised.filter((id) => !served.has(id) && !this.givenUp.has(id));
+  }
+
+  /** For rows that a person has knowingly left behind. */
+  giveUp(ids: readonly number[]): void {
+    for (const id of ids) {
+      this.givenUp.add(id);
+    }
   }
 
   private async keepWriting(host: Host): Promise<void> {
