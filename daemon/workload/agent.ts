@@ -212,6 +212,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await entry.end();
       await tasks.endAll();
       await tasks.stop();
+      await parts.mirrors.halt();
       await parts.requests.eraseAll();
       await parts.keptLogs.eraseAll();
       await stopSharing();

@@ -3,13 +3,13 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab } from '../cluster/support/lab.ts';
-import { canMirror, type MirrorJson, MirrorScene, WAIT_MS } from './mirror/scene.ts';
+import { canMirror, type MirrorJson, MirrorScene, STEP_MS, WAIT_MS } from './mirror/scene.ts';
 import { shell } from './support/kernel.ts';
 
 const MIB = 2 ** 20;
 const MOUNT = 'type=volume,src=shop_data,dst=/data';
 
-describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () => {
+describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
   const scene = new MirrorScene(useCluster({ managers: 3 }));
   const skein = (line: string, host: Host = 'h1') => scene.skein(host, line);
   const thirdOf = ({ Home, Mirror }: MirrorJson) =>
@@ -25,7 +25,7 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () =
   const serverPid = async () =>
     (await scene.cluster.whole('shop_db', 1, WAIT_MS))[0]?.Status.ContainerStatus?.PID;
 
-  beforeAll(() => scene.open(), 2 * WAIT_MS);
+  beforeAll(() => scene.open(), STEP_MS);
   afterAll(() => scene.writers.stop());
 
   test('a label mirrors a new volume before its first task, and the link shows only ESP', async () => {
@@ -40,12 +40,12 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () =
   });
 
   test('a larger label grows it, and a restart of both daemons stops nothing', async () => {
-    await scene.deploy('320m');
-    await scene.until('it has grown', 'h1', ({ SizeBytes }) => SizeBytes === 320 * MIB);
+    await scene.deploy('160m');
+    await scene.until('it has grown', 'h1', ({ SizeBytes }) => SizeBytes === 160 * MIB);
     const { Home, Mirror } = await scene.atRest();
     await eventually('the file system has grown', WAIT_MS, async () => {
       const blocks = await shell(Home, 'stat -fc %b /var/lib/skein/volumes/shop_data/_data');
-      return Number(blocks) * 4096 > 270 * MIB;
+      return Number(blocks) * 4096 > 128 * MIB;
     });
     const pid = await serverPid();
     for (const host of [Home, Mirror]) {
@@ -55,6 +55,15 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () =
       await scene.atRest();
     }
     expect(await serverPid()).toBe(pid);
+  });
+
+  test('a home whose machine stops in order closes its disk, and loses nothing', async () => {
+    const { Home } = await scene.atRest();
+    await shell(Home, 'touch /run/skein/end-containers');
+    await lab.stop(Home);
+    expect(await shell(Home, 'grep -c cs: /proc/drbd; true')).toBe('0\n');
+    await lab.start(Home);
+    await scene.atRest();
   });
 
   test('a move and a drain swap the roles, and a move elsewhere names its remedy', async () => {
@@ -83,7 +92,7 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () =
     await skein(`service update --detach --mount-add ${MOUNT} shop_db`);
     await noneIsLeft();
     await scene.expectAllRows();
-    await skein('volume mirror --size 256m shop_data');
+    await skein('volume mirror --size 128m shop_data');
     await scene.atRest();
   });
 
@@ -134,7 +143,7 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: 3 * WAIT_MS }, () =
       await skein(`swarm join --token ${token} ${addressOf('h1')}:2377`, host);
     }
     await scene.until('the disks are found', 'h1', ({ IsServing }) => IsServing);
-    await scene.deploy('256m');
+    await scene.deploy('128m');
     await scene.atRest();
   });
 

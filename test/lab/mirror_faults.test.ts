@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, test } from 'vitest';
 import { randomInt, seededRandom } from '../../shared/random.ts';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { FAULTS, type Fault } from './mirror/faults.ts';
-import { canMirror, MirrorScene, WAIT_MS } from './mirror/scene.ts';
+import { canMirror, MirrorScene, STEP_MS } from './mirror/scene.ts';
 
 const { SKEIN_LONG_TESTS, SKEIN_SEEDS = '1', SKEIN_STEPS = '100' } = process.env;
 const random = seededRandom(Number(SKEIN_SEEDS));
@@ -23,9 +23,9 @@ function drawn(count: number): readonly Fault[] {
 const history: readonly Fault[] =
   SKEIN_LONG_TESTS === '1' ? drawn(Number(SKEIN_STEPS)) : ['the home is cut off', 'the home loses power'];
 
-describe.runIf(canMirror)(`a mirrored database, seed ${SKEIN_SEEDS}`, { timeout: 3 * WAIT_MS }, () => {
+describe.runIf(canMirror)(`a mirrored database, seed ${SKEIN_SEEDS}`, { timeout: STEP_MS }, () => {
   const scene = new MirrorScene(useCluster({ managers: 3 }));
-  beforeAll(() => scene.open(), 2 * WAIT_MS);
+  beforeAll(() => scene.open(), STEP_MS);
   afterAll(async () => {
     await scene.writers.stop();
     console.info(`${scene.writers.acknowledged.length} rows were acknowledged`);

@@ -1,6 +1,7 @@
 // Three virtual machines, each a manager, with PostgreSQL on a mirrored volume and clients that write to it.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Cluster } from '../../cluster/support/cluster.ts';
 import { run } from '../../cluster/support/command.ts';
@@ -11,7 +12,10 @@ import { Writers } from './writers.ts';
 /** Made by deploy/postgres-image.sh. */
 const IMAGE_FILE = '/var/cache/skein-test/postgres.tar';
 /** For emulated machines on busy processors. */
-export const WAIT_MS = 400_000;
+export const WAIT_MS = 100_000;
+export const STEP_MS = 900_000;
+/** A question costs a machine much of its time. */
+const REST_MS = 700;
 export const canMirror = existsSync(IMAGE_FILE) && spawnSync('psql', ['--version']).status === 0;
 
 export interface MirrorJson {
@@ -34,14 +38,14 @@ export class MirrorScene {
 
   async skein(host: Host, line: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
     const words = ['-H', `unix://${socketOf(host)}`, ...line.split(' ')];
-    return (await run(`${projectRoot}bin/skein`, words, { timeoutMs: WAIT_MS, env })).stdout;
+    return (await run(`${projectRoot}bin/skein`, words, { timeoutMs: STEP_MS, env })).stdout;
   }
 
   async open(): Promise<void> {
     await Promise.all(
       this.cluster.hosts.map((host) => this.skein(host, `import ${IMAGE_FILE} postgres:test`)),
     );
-    await this.deploy('256m');
+    await this.deploy('128m');
     this.writers.start(this.cluster.hosts);
   }
 
@@ -57,6 +61,7 @@ export class MirrorScene {
     return eventually(what, WAIT_MS, async () => {
       const [mirror] = await this.mirrors(from);
       if (mirror === undefined || !holds(mirror)) {
+        await delay(REST_MS);
         throw new Error(JSON.stringify(mirror));
       }
       return mirror;

@@ -1,18 +1,33 @@
 // Clients of PostgreSQL. Each talks to one host directly, so a home that is cut off from its cluster still gets writes.
 import { spawn } from 'node:child_process';
+import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { run } from '../../cluster/support/command.ts';
 import { addressOf, type Host } from '../../cluster/support/lab.ts';
 
-const REST_MS = 50;
+const REST_MS = 150;
 const RECONNECT_MS = 500;
 /** Only a dead host ends a wait. A held write is awaited, because its late success would be the fault. */
 const KEEPALIVE =
   'connect_timeout=3 keepalives_idle=3 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=6000';
 
-export function connectionTo(host: Host, port = 5432): string {
-  return `host=${addressOf(host)} port=${port} user=postgres sslmode=disable gssencmode=disable ${KEEPALIVE}`;
+const PORT = 5432;
+
+/** Much cheaper than a start of psql. */
+function listens(host: Host): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: addressOf(host), port: PORT, timeout: 2_000 });
+    const end = (isOpen: boolean) => () => {
+      socket.destroy();
+      resolve(isOpen);
+    };
+    socket.on('connect', end(true)).on('error', end(false)).on('timeout', end(false));
+  });
+}
+
+function connectionTo(host: Host): string {
+  return `host=${addressOf(host)} port=${PORT} user=postgres sslmode=disable gssencmode=disable ${KEEPALIVE}`;
 }
 
 export class Writers {
@@ -49,6 +64,10 @@ export class Writers {
   private async keepWriting(host: Host): Promise<void> {
     const { signal } = this.ending;
     while (!signal.aborted) {
+      if (!(await listens(host))) {
+        await delay(RECONNECT_MS);
+        continue;
+      }
       const psql = spawn('psql', [connectionTo(host), '-XAtq', '-v', 'ON_ERROR_STOP=1'], {
         stdio: ['pipe', 'pipe', 'ignore'],
       });

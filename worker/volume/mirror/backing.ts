@@ -1,14 +1,14 @@
 // The storage below DRBD: two files with all their blocks allocated, each behind a loop device with direct I/O.
+import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../../shared/durable_file.ts';
 import { MIB } from '../../../shared/model/volumes/mirror.ts';
-import { existsSync } from 'node:fs';
 import type { Run } from './programs.ts';
 
 /** DRBD needs 32 KiB for each GiB. So this serves the largest mirror, and never grows. */
 const META_BYTES = 36 * MIB;
-export const SET_ASIDE = '.aside-';
+const SET_ASIDE = '.aside-';
 
 export interface BackingDevices {
   readonly data: string;

@@ -71,6 +71,10 @@ export class MirrorDisk {
     };
   }
 
+  get isDown(): boolean {
+    return this.dependencies.device.status() === undefined;
+  }
+
   get isOpen(): boolean {
     return this.files === 'open' && this.dependencies.device.status()?.isPrimary === true;
   }
@@ -163,8 +167,8 @@ export class MirrorDisk {
     for (let count = 0; count < MAX_STEPS && !this.isGone; count += 1) {
       await this.accept();
       const view = this.view();
-      const isDown = this.kept.sizeBytes > 0 && this.dependencies.device.status() === undefined;
-      const step = view === undefined ? (isDown ? 'attach' : undefined) : nextDeviceStep(view);
+      const mayAttach = this.kept.sizeBytes > 0 && this.isDown;
+      const step = view === undefined ? (mayAttach ? 'attach' : undefined) : nextDeviceStep(view);
       if (view !== undefined && mustClose(view)) {
         this.tenure.abort(
           new SkeinError('unavailable', 'mirror-not-open', 'this node is no longer the home'),

@@ -1,4 +1,5 @@
 // The mirrored disks of this node, as the leader calls them. It knows no kernel and no file.
+import { poll } from '../../../shared/async/poll.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import type { Clock } from '../../../shared/clock.ts';
@@ -11,7 +12,8 @@ import { MirrorDisk } from './disk.ts';
 
 /** Most orders take less, so the answer shows their result. */
 const SETTLE_MS = 1_500;
-const HALT_MS = 20_000;
+const HALT_MS = 15_000;
+const HALT_AGAIN_MS = 200;
 
 export interface MirrorDisksDependencies {
   readonly clock: Clock;
@@ -64,12 +66,16 @@ export class MirrorDisks implements MirrorSteps {
     );
   }
 
-  /** For a node that has left its cluster. */
-  halt(): Promise<void> {
-    return this.within(
-      HALT_MS,
-      [...this.disks.values()].map((disk) => disk.halt()),
-    );
+  /** Takes all disks down, for a node that has left its cluster or whose machine stops. */
+  async halt(): Promise<void> {
+    const disks = [...this.disks.values()];
+    await poll({ clock: this.dependencies.clock, everyMs: HALT_AGAIN_MS, limitMs: HALT_MS }, async () => {
+      await this.within(
+        SETTLE_MS,
+        disks.map((disk) => disk.halt()),
+      );
+      return disks.every(({ isDown }) => isDown) || undefined;
+    });
   }
 
   openIds(): readonly Id[] {

@@ -17,6 +17,8 @@ const HELPER = '/sys/module/drbd/parameters/usermode_helper';
 /** DRBD asks this program whether it may write alone. Its exit code 0 is no answer, so the writes stay held. */
 const SILENT_HELPER = '/bin/true';
 const FIRST_MINOR = 700;
+/** See docs/design/mirror-gate.md. */
+const MAX_DIRTY_PERCENT = 40;
 const STEP_MS = 60_000;
 const HOLDING = '--fencing=resource-and-stonith';
 /** Lets a disk become primary without its peer. */
@@ -82,6 +84,11 @@ export class DrbdDevice implements DiskDevice {
 
   async make(sizeBytes: number): Promise<void> {
     await this.loadModule();
+    if (Number(readFileSync('/proc/sys/vm/dirty_ratio', 'utf8')) > MAX_DIRTY_PERCENT) {
+      throw refusal(
+        'its vm.dirty_ratio lets a mirror hang when memory is short: run `sysctl vm.dirty_ratio=20` there',
+      );
+    }
     await this.backing.allocate(sizeBytes);
     await this.meta((await this.backing.open()).meta, 'create-md');
   }

@@ -8,7 +8,7 @@ export interface DiskView {
   readonly order: DiskOrder;
   readonly kept: Kept;
   readonly status: DiskStatus | undefined;
-  /** The node has left its cluster. */
+  /** The node has left its cluster, or its machine stops. */
   readonly isHalted: boolean;
   /** What this skeind has last done with the file system. */
   readonly files: 'unknown' | 'open' | 'closed';
@@ -34,7 +34,10 @@ export type FileStep = 'close' | 'open' | 'grow';
 
 export function nextDeviceStep(view: DiskView): DeviceStep | undefined {
   const { order, kept, status, isHalted, files } = view;
-  const isOnLink = !isHalted && order.mode === 'linked' && kept.liveLink === linkIdOf(order.linkKey);
+  // A home that halts keeps its link until its last write is on both disks.
+  const isOnLink = isHalted
+    ? status?.isPrimary === true && status.link === 'connected'
+    : order.mode === 'linked' && kept.liveLink === linkIdOf(order.linkKey);
   if (status !== undefined && status.link !== 'cut' && !isOnLink) {
     return 'cut';
   }

@@ -54,9 +54,9 @@ export class NodeMirrors implements MirrorHooks {
     return (await this.loaded()).disks;
   }
 
-  /** For a node that has left its cluster. Its files stay, and a later cluster finds them. */
+  /** For a node that has left its cluster, or whose machine stops. Its files stay, and a later cluster finds them. */
   async halt(): Promise<void> {
-    if (existsSync(this.paths.directory)) {
+    if (existsSync(this.paths.claims)) {
       await (await this.loaded()).disks.halt();
     }
   }
