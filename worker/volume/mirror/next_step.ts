@@ -79,7 +79,9 @@ function attachedStep({ order, kept }: DiskView, status: DiskStatus): DeviceStep
   if (kept.usedLink !== linkIdOf(order.linkKey)) {
     return 'connect';
   }
-  const hasTheData = status.link === 'connected' && status.disk === 'whole' && !status.isPeerPrimary;
+  // Beside a peer without a disk, DRBD has compared nothing, and a stale disk calls itself whole.
+  const isCompared = status.link === 'connected' && status.peerDisk !== 'failed' && status.peerDisk !== 'none';
+  const hasTheData = isCompared && status.disk === 'whole' && !status.isPeerPrimary;
   return isHome && !status.isPrimary && hasTheData ? 'promote' : undefined;
 }
 
