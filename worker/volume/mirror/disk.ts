@@ -211,8 +211,10 @@ export class MirrorDisk {
         await device.enlarge(order.sizeBytes);
         return this.save({ sizeBytes: order.sizeBytes });
       case 'connect':
-        await this.save({ usedLink: linkIdOf(order.linkKey), liveLink: linkIdOf(order.linkKey) });
-        return device.connect(order);
+        await this.save({ usedLink: linkIdOf(order.linkKey) });
+        await device.connect(order);
+        // Not before, because the leader takes a live link that is cut for one that DRBD has refused.
+        return this.save({ liveLink: linkIdOf(order.linkKey) });
       case 'abandon':
         // The held writes may end as a success. A writer that has got SIGKILL tells nobody.
         await files.evict();
