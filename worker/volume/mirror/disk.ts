@@ -75,6 +75,10 @@ export class MirrorDisk {
     return this.dependencies.device.status() === undefined;
   }
 
+  get epoch(): number {
+    return this.kept.epoch;
+  }
+
   get isOpen(): boolean {
     return this.files === 'open' && this.dependencies.device.status()?.isPrimary === true;
   }
@@ -110,6 +114,7 @@ export class MirrorDisk {
 
   async report(): Promise<DiskReport> {
     const { device, files } = this.dependencies;
+    const wasOpen = this.isOpen;
     const content = await files.content();
     // From here on nothing waits, so the status belongs to the order.
     const { sizeBytes, grownBytes, copy, liveLink } = this.kept;
@@ -125,7 +130,7 @@ export class MirrorDisk {
       grownBytes,
       copy,
       linkId: status === undefined ? '' : liveLink,
-      isOpen: this.isOpen,
+      isOpen: wasOpen && this.isOpen,
       problem: this.problems.device || this.problems.files,
     };
   }

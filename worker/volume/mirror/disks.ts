@@ -25,6 +25,8 @@ export interface MirrorDisksDependencies {
 export class MirrorDisks implements MirrorSteps {
   private readonly dependencies: MirrorDisksDependencies;
   private readonly disks = new Map<Id, MirrorDisk>();
+  /** The last epoch of each disk that was given up. A late order must not make that disk again. */
+  private readonly givenUp = new Map<Id, number>();
 
   /** @param stored what an earlier skeind has kept */
   constructor(dependencies: MirrorDisksDependencies, stored: readonly Kept[]) {
@@ -36,8 +38,13 @@ export class MirrorDisks implements MirrorSteps {
 
   async sync(orders: readonly DiskOrder[]): Promise<NodeDisks> {
     this.forgetGone();
-    for (const order of orders.filter(({ id, role }) => role !== 'former' && !this.disks.has(id))) {
-      this.add(MirrorDisk.keptOf(order));
+    for (const order of orders.filter(({ id }) => !this.disks.has(id))) {
+      const last = this.givenUp.get(order.id) ?? 0;
+      if (order.role === 'former') {
+        this.givenUp.set(order.id, Math.max(last, order.epoch));
+      } else if (order.epoch >= last) {
+        this.add(MirrorDisk.keptOf(order));
+      }
     }
     await this.within(
       SETTLE_MS,
@@ -88,9 +95,10 @@ export class MirrorDisks implements MirrorSteps {
   }
 
   private forgetGone(): void {
-    for (const [id, { isGone }] of this.disks) {
+    for (const [id, { isGone, epoch }] of this.disks) {
       if (isGone) {
         this.disks.delete(id);
+        this.givenUp.set(id, epoch);
       }
     }
   }

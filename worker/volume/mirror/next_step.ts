@@ -90,6 +90,10 @@ export function nextFileStep(view: DiskView): FileStep | undefined {
   if (mustClose(view)) {
     return files === 'closed' ? undefined : 'close';
   }
+  if (files === 'open' && kept.needsInstall) {
+    // It has been the mirror meanwhile, so its volumes have the marks of an earlier generation.
+    return 'close';
+  }
   if (!status?.isPrimary || status.isHeld) {
     return undefined;
   }
