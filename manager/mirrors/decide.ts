@@ -118,10 +118,14 @@ function whileParting(record: Mirror, { home, mirror, mayFailOver }: Facts): Dec
   if (hasHadItsTime && hasEveryWrite(record, other) && !other?.isPrimary && mayFailOver()) {
     return { kind: 'fail-over' };
   }
+  if (own?.disk === 'failed' && !record.needsFullCopy) {
+    // A reboot would hide it.
+    return { kind: 'part', needsFullCopy: true };
+  }
   // Neither is known to be complete. DRBD compares the two, and the home waits for that.
   // It cannot know of the writes that a failed disk has missed during a copy.
   const mayCompare =
-    !record.needsFullCopy && [own, other].every((one) => isAttached(one) && one?.link === 'cut');
+    (record.wasCurrent || !record.needsFullCopy) && [own, other].every((one) => isAttached(one) && one?.link === 'cut');
   return mayCompare ? { kind: 'link' } : STAY;
 }
 
