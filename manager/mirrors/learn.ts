@@ -65,11 +65,16 @@ export function learned(on: HomeWriter, record: Mirror): Mirror | undefined {
   return isLeft ? { ...record, former } : undefined;
 }
 
-function withStranger({ tx }: HomeWriter, record: Mirror, { nodeId, report }: Holder): Mirror {
+function withStranger({ tx, places }: HomeWriter, record: Mirror, { nodeId, report }: Holder): Mirror {
   const site = siteOf(tx, nodeId);
-  const before = endsOf(record).find((end) => end.nodeId === report.selfId && isNodeAway(tx, end.nodeId));
-  if (before === undefined) {
+  const before = endsOf(record).find((end) => end.nodeId === report.selfId);
+  // A host may join again before its old entry counts as down. It is a clone only if that entry answers later than it does.
+  const isClone = before !== undefined && places.mirrors.silentMs(before.nodeId) < places.mirrors.silentMs(nodeId);
+  if (before === undefined || isClone) {
     return { ...record, former: [...record.former, { ...site, keepsFiles: report.role === 'home' }] };
+  }
+  if (!isNodeAway(tx, before.nodeId)) {
+    return record;
   }
   return before === record.home ? { ...record, home: site } : { ...record, mirror: site };
 }
@@ -80,20 +85,20 @@ function withStranger({ tx }: HomeWriter, record: Mirror, { nodeId, report }: Ho
  */
 function resolved(on: HomeWriter, record: Mirror, holders: readonly Holder[]): Mirror | undefined {
   const { tx, places } = on;
-  const [newest, ...others] = holders;
+  const [newest, ...others] = holders.filter(({ report }) => report.role !== 'former');
   if (newest === undefined) {
-    const hasNone = endsOf(record).every(
+    const hasNone = holders.length === 0 && endsOf(record).every(
       ({ nodeId }) => places.mirrors.isHeard(nodeId) || !tx.get('node', nodeId),
     );
     return hasNone ? undefined : record;
   }
   const { role, mode, peerId } = newest.report;
-  const peer = others.find(({ report }) => report.selfId === peerId && report.role !== 'former');
+  const peer = others.find(({ report }) => report.selfId === peerId  );
   if (role === 'home' && mode === 'alone') {
     const isBehind = peer !== undefined && !(peer.report.role === 'home' && peer.report.mode === 'alone');
     return asReported(on, record, newest, isBehind ? peer : undefined, 'alone');
   }
-  if (role === 'former' || peer === undefined) {
+  if (peer === undefined) {
     return record;
   }
   const [home, mirror] = role === 'home' ? [newest, peer] : [peer, newest];

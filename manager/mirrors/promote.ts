@@ -86,7 +86,7 @@ export function promote(on: HomeWriter, { record, site, report, isComplete }: Pr
   putMirror(tx, {
     ...alone,
     wasCurrent: false,
-    former: [...record.former, ...others.map((end) => ({ ...end, keepsFiles: true }))],
+    former: [...record.former, ...others].map((end) => ({ ...end, keepsFiles: true })),
   });
   return [`${site.hostname} is now the home of ${next.names.join(', ')}. skein chooses a new mirror.`];
 }
