@@ -1,12 +1,7 @@
 // What the operator types about the mirror of the database.
-import { homeOf } from '../../../manager/control/calls/data_moves.ts';
-import { precondition } from '../../../manager/control/errors.ts';
-import { siteOf } from '../../../manager/homes/whereabouts.ts';
-import { beginEnd, beginMirror } from '../../../manager/mirrors/begin.ts';
-import type { MirrorWriter } from '../../../manager/mirrors/next_record.ts';
-import { choosePromotion, promote } from '../../../manager/mirrors/promote.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
-import { MIB, MIRROR_LABEL, type Mirror } from '../../../shared/model/volumes/mirror.ts';
+import { MIB, MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
+import type { MirrorRequest } from '../../../shared/protocol/mirrors.ts';
 import { containerSpec, serviceSpec, taskSpec } from '../../support/objects.ts';
 import { localContext } from '../machine/agent_process.ts';
 import type { Host } from '../machine/host.ts';
@@ -14,6 +9,7 @@ import type { Ending, Terminal } from '../operator/terminal.ts';
 import { VOLUME } from './disk_files.ts';
 
 const SIZE_MIB = 256;
+const NO_CHANGE: MirrorRequest = { name: VOLUME, from: '', sizeBytes: 0, node: '', isEnd: false, isForced: false, author: 'operator' };
 
 export class MirrorCommands {
   private readonly terminal: Terminal;
@@ -36,36 +32,22 @@ export class MirrorCommands {
 
   mirror(to?: Host): Promise<Ending> {
     const { sizeBytes } = this;
-    return this.write(`volume mirror --size ${sizeBytes} ${to ? `--node ${to.name}` : ''}`, (on) => {
-      const home = homeOf(on.tx, VOLUME, '');
-      const node = to && siteOf(on.tx, to.nodeId);
-      return beginMirror(on, { name: VOLUME, home, sizeBytes, node, isLabelled: false, author: 'operator' });
-    });
+    return this.change(`--size ${sizeBytes} ${to ? `--node ${to.name}` : ''}`, { sizeBytes, node: to?.nodeId ?? '' });
   }
 
   off(): Promise<Ending> {
-    return this.write('volume mirror --off', (on, record) =>
-      record === undefined || record.isLabelled ? 'it cannot end' : beginEnd(on, record, 'operator'),
-    );
+    return this.change('--off', { isEnd: true });
   }
 
   promote({ name, nodeId }: Host): Promise<Ending> {
-    return this.write(`volume promote --node ${name}`, (on, record) => {
-      const choice = record ? choosePromotion({ view: on.tx, places: on.places }, record, nodeId) : 'no mirror';
-      return typeof choice === 'string' ? choice : promote(on, choice);
-    });
+    return this.terminal.type(`volume promote --node ${name}`, ({ control }) =>
+      control.promoteMirror({ name: VOLUME, node: nodeId, dryRun: false }, localContext()),
+    );
   }
 
-  private write(text: string, work: (on: MirrorWriter, record: Mirror | undefined) => unknown) {
-    const { world } = this.terminal.simulation;
-    return this.terminal.type(text, ({ parts }) =>
-      parts.store.update((tx) => {
-        const record = [...tx.all('mirror')].find(({ state }) => state !== 'ended');
-        const refusal = work({ tx, places: parts.volumes, random: world.random(`at ${world.now}`) }, record);
-        if (typeof refusal === 'string') {
-          throw precondition(refusal);
-        }
-      }),
+  private change(flags: string, request: Partial<MirrorRequest>): Promise<Ending> {
+    return this.terminal.type(`volume mirror ${flags}`, async ({ control }) =>
+      control.changeMirror({ ...NO_CHANGE, ...request }, localContext()),
     );
   }
 }
