@@ -125,7 +125,8 @@ function whileParting(record: Mirror, { home, mirror, mayFailOver }: Facts): Dec
   // Neither is known to be complete. DRBD compares the two, and the home waits for that.
   // It cannot know of the writes that a failed disk has missed during a copy.
   const mayCompare =
-    (record.wasCurrent || !record.needsFullCopy) && [own, other].every((one) => isAttached(one) && one?.link === 'cut');
+    (record.wasCurrent || !record.needsFullCopy) &&
+    [own, other].every((one) => isAttached(one) && one?.link === 'cut');
   return mayCompare ? { kind: 'link' } : STAY;
 }
 

@@ -69,7 +69,8 @@ function withStranger({ tx, places }: HomeWriter, record: Mirror, { nodeId, repo
   const site = siteOf(tx, nodeId);
   const before = endsOf(record).find((end) => end.nodeId === report.selfId);
   // A host may join again before its old entry counts as down. It is a clone only if that entry answers later than it does.
-  const isClone = before !== undefined && places.mirrors.silentMs(before.nodeId) < places.mirrors.silentMs(nodeId);
+  const isClone =
+    before !== undefined && places.mirrors.silentMs(before.nodeId) < places.mirrors.silentMs(nodeId);
   if (before === undefined || isClone) {
     return { ...record, former: [...record.former, { ...site, keepsFiles: report.role === 'home' }] };
   }
@@ -87,13 +88,13 @@ function resolved(on: HomeWriter, record: Mirror, holders: readonly Holder[]): M
   const { tx, places } = on;
   const [newest, ...others] = holders.filter(({ report }) => report.role !== 'former');
   if (newest === undefined) {
-    const hasNone = holders.length === 0 && endsOf(record).every(
-      ({ nodeId }) => places.mirrors.isHeard(nodeId) || !tx.get('node', nodeId),
-    );
+    const hasNone =
+      holders.length === 0 &&
+      endsOf(record).every(({ nodeId }) => places.mirrors.isHeard(nodeId) || !tx.get('node', nodeId));
     return hasNone ? undefined : record;
   }
   const { role, mode, peerId } = newest.report;
-  const peer = others.find(({ report }) => report.selfId === peerId  );
+  const peer = others.find(({ report }) => report.selfId === peerId);
   if (role === 'home' && mode === 'alone') {
     const isBehind = peer !== undefined && !(peer.report.role === 'home' && peer.report.mode === 'alone');
     return asReported(on, record, newest, isBehind ? peer : undefined, 'alone');

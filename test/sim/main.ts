@@ -35,9 +35,7 @@ const { values } = parseArgs({
 const kind = values.mirrors ? 'mirrors' : values.operator ? 'operator' : 'cluster';
 
 async function replay(seed: number): Promise<boolean> {
-  const outcome = await HISTORIES[kind](
-    values.quiet ? { seed } : { seed, onLine: print },
-  );
+  const outcome = await HISTORIES[kind](values.quiet ? { seed } : { seed, onLine: print });
   print(JSON.stringify(outcome.stats));
   print(`fingerprint ${outcome.fingerprint}`);
   if (outcome.violation !== undefined) {
@@ -60,7 +58,8 @@ type SteppedHistory<Step> = (options: {
 
 async function tellFewestSteps<Step>(seed: number, play: SteppedHistory<Step>): Promise<void> {
   const { steps: all, violation } = await play({ seed });
-  const breaks = async (steps: readonly Step[]) => (await play({ seed, steps })).violation?.rule === violation?.rule;
+  const breaks = async (steps: readonly Step[]) =>
+    (await play({ seed, steps })).violation?.rule === violation?.rule;
   const { faults: steps, runs } = await shorten(all, breaks);
   print(`${steps.length} of ${all.length} steps still break it (${runs} runs):`);
   print((await play({ seed, steps, onLine: print })).violation?.message ?? '');

@@ -1,6 +1,11 @@
 // Keeps the notes of `DataMarks` on a simulated machine, in the same places as `DiskMarkStorage`.
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
-import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from '../../../worker/volume/marks/api.ts';
+import {
+  type DataNote,
+  type DataSight,
+  type MarkStorage,
+  MIRRORED_PLACE,
+} from '../../../worker/volume/marks/api.ts';
 import { allNotes, noteOfVolume } from '../../../worker/volume/marks/volume_notes.ts';
 import type { DataDisk, Files } from './data_disk.ts';
 

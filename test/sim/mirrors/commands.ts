@@ -9,7 +9,15 @@ import type { Ending, Terminal } from '../operator/terminal.ts';
 import { VOLUME } from './disk_files.ts';
 
 const SIZE_MIB = 256;
-const NO_CHANGE: MirrorRequest = { name: VOLUME, from: '', sizeBytes: 0, node: '', isEnd: false, isForced: false, author: 'operator' };
+const NO_CHANGE: MirrorRequest = {
+  name: VOLUME,
+  from: '',
+  sizeBytes: 0,
+  node: '',
+  isEnd: false,
+  isForced: false,
+  author: 'operator',
+};
 
 export class MirrorCommands {
   private readonly terminal: Terminal;
@@ -32,7 +40,10 @@ export class MirrorCommands {
 
   mirror(to?: Host): Promise<Ending> {
     const { sizeBytes } = this;
-    return this.change(`--size ${sizeBytes} ${to ? `--node ${to.name}` : ''}`, { sizeBytes, node: to?.nodeId ?? '' });
+    return this.change(`--size ${sizeBytes} ${to ? `--node ${to.name}` : ''}`, {
+      sizeBytes,
+      node: to?.nodeId ?? '',
+    });
   }
 
   off(): Promise<Ending> {
@@ -54,7 +65,12 @@ export class MirrorCommands {
 
 function databaseSpec(isLabelled: boolean): ServiceSpec {
   const labels = { [MIRROR_LABEL]: `${SIZE_MIB}m` };
-  const mount = { type: 'volume', source: VOLUME, target: '/var/lib/postgresql/data', readOnly: false } as const;
+  const mount = {
+    type: 'volume',
+    source: VOLUME,
+    target: '/var/lib/postgresql/data',
+    readOnly: false,
+  } as const;
   return serviceSpec({
     name: 'db',
     mode: { kind: 'replicated', replicas: 1 },

@@ -31,7 +31,10 @@ export class Evening {
       day.hosts.die(host);
     }
     if (!(await this.serves(() => this.servers.last?.host !== host))) {
-      throw new Violation('outlives-host', `no task serves after the death of the ${victim}: ${this.stand()}`);
+      throw new Violation(
+        'outlives-host',
+        `no task serves after the death of the ${victim}: ${this.stand()}`,
+      );
     }
   }
 
@@ -102,7 +105,9 @@ export class Evening {
     const parts = this.day.hostOf('leader')?.manager?.parts;
     const tasks = [...(parts?.store.view.all('task') ?? [])]
       .filter(({ desiredState }) => desiredState === 'running')
-      .map(({ nodeId, status }) => `a task is ${status.state} on ${nodeId}: ${status.error || status.message}`);
+      .map(
+        ({ nodeId, status }) => `a task is ${status.state} on ${nodeId}: ${status.error || status.message}`,
+      );
     const disks = (parts?.volumes.mirrors.holdersOf(record?.id ?? '') ?? []).map(
       ({ nodeId, report: { role, isPrimary, disk, link, problem } }) =>
         `${nodeId} is ${role}${isPrimary ? ' primary' : ''} ${disk} ${link} ${problem}`,

@@ -88,7 +88,10 @@ export class Servers {
     const { host, number, volume } = server;
     const { last } = this;
     if (last !== undefined && last.number > number && last.host !== host) {
-      this.violate('one-writer', `${host.name} acknowledges row ${row}, after ${last.host.name} has taken over`);
+      this.violate(
+        'one-writer',
+        `${host.name} acknowledges row ${row}, after ${last.host.name} has taken over`,
+      );
     }
     if (last !== server) {
       this.simulation.world.log(host.name, `serves, with ${this.promised.size} rows promised`);

@@ -40,7 +40,16 @@ export interface MirrorStep {
 }
 
 const TARGETS = ['home', 'home', 'home', 'mirror', 'mirror', 'leader'] as const;
-const STATES = [undefined, undefined, undefined, 'current', 'current', 'copying', 'parting', 'alone'] as const;
+const STATES = [
+  undefined,
+  undefined,
+  undefined,
+  'current',
+  'current',
+  'copying',
+  'parting',
+  'alone',
+] as const;
 
 export function drawMirrorSteps(random: Random): readonly MirrorStep[] {
   // A history leaves out some kinds, so that the others meet more often.

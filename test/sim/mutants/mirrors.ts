@@ -78,7 +78,8 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
       step('power-cut', 'mirror', { forMs: 500 }),
       step('power-cut', 'home'),
     ],
-    breakIt: () => misreport(({ disk }, { usedLink }) => disk === 'sound' && { disk: 'whole', linkId: usedLink }),
+    breakIt: () =>
+      misreport(({ disk }, { usedLink }) => disk === 'sound' && { disk: 'whole', linkId: usedLink }),
   },
   {
     name: 'a home resumes its writes under a linked order',
@@ -86,7 +87,11 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
     seed: 1,
     mirrorSteps: [step('cut-all', 'home', { pauseMs: 8_000 }), step('stale-order', 'home', { dice: 0.99 })],
     breakIt: () =>
-      before('follow', ({ kept, dependencies: { device } }) => kept.mode === 'linked' && device.status()?.isHeld && device.resume()),
+      before(
+        'follow',
+        ({ kept, dependencies: { device } }) =>
+          kept.mode === 'linked' && device.status()?.isHeld && device.resume(),
+      ),
   },
   {
     name: 'a home goes on alone after a reboot',
@@ -99,7 +104,10 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
       step('power-cut', 'home', { forMs: 500 }),
     ],
     breakIt: () =>
-      misreport(({ role, mode, disk }) => role === 'home' && mode === 'cut' && disk === 'sound' && { disk: 'whole', isPrimary: true }),
+      misreport(
+        ({ role, mode, disk }) =>
+          role === 'home' && mode === 'cut' && disk === 'sound' && { disk: 'whole', isPrimary: true },
+      ),
   },
   {
     name: 'held writes are abandoned while their writer lives',
@@ -107,7 +115,10 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
     seed: 1,
     mirrorSteps: [step('cut-all', 'home')],
     breakIt: () =>
-      before<string>('takeDeviceStep', ({ dependencies }, next) => next === 'abandon' && dependencies.device.abandon()),
+      before<string>(
+        'takeDeviceStep',
+        ({ dependencies }, next) => next === 'abandon' && dependencies.device.abandon(),
+      ),
   },
   {
     name: 'a node accepts the order of an earlier epoch',

@@ -86,14 +86,22 @@ interface Beat {
 }
 
 /** Starts the cluster, and runs the operator's work to its end or the first violation. */
-export function playOut(simulation: Simulation, beat: Beat, work: () => Promise<void>): Promise<Violation | undefined> {
+export function playOut(
+  simulation: Simulation,
+  beat: Beat,
+  work: () => Promise<void>,
+): Promise<Violation | undefined> {
   return run(simulation, beat, work).then(
     () => undefined,
     (error: unknown) => (error instanceof Violation ? error : Promise.reject(error)),
   );
 }
 
-async function run(simulation: Simulation, { everyMs, tick }: Beat, work: () => Promise<void>): Promise<void> {
+async function run(
+  simulation: Simulation,
+  { everyMs, tick }: Beat,
+  work: () => Promise<void>,
+): Promise<void> {
   const { world, fleet } = simulation;
   await simulation.comeUp();
   for (const { plainContainers } of fleet.hosts) {

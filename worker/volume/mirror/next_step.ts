@@ -80,7 +80,8 @@ function attachedStep({ order, kept }: DiskView, status: DiskStatus): DeviceStep
     return 'connect';
   }
   // Beside a peer without a disk, DRBD has compared nothing, and a stale disk calls itself whole.
-  const isCompared = status.link === 'connected' && status.peerDisk !== 'failed' && status.peerDisk !== 'none';
+  const isCompared =
+    status.link === 'connected' && status.peerDisk !== 'failed' && status.peerDisk !== 'none';
   const hasTheData = isCompared && status.disk === 'whole' && !status.isPeerPrimary;
   return isHome && !status.isPrimary && hasTheData ? 'promote' : undefined;
 }

@@ -220,7 +220,11 @@ export class Drbd {
   }
 
   private reaches(other: Drbd): boolean {
-    return this.link !== undefined && this.link.key === other.link?.key && this.surroundings.reach(this.link) === other;
+    return (
+      this.link !== undefined &&
+      this.link.key === other.link?.key &&
+      this.surroundings.reach(this.link) === other
+    );
   }
 
   private isInTouch(): boolean {

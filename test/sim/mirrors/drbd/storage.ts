@@ -45,7 +45,10 @@ export interface Party {
   readonly yields: boolean;
 }
 
-export type Verdict<T> = 'equal' | 'refused' | { readonly source: T; readonly target: T; readonly isFull: boolean };
+export type Verdict<T> =
+  | 'equal'
+  | 'refused'
+  | { readonly source: T; readonly target: T; readonly isFull: boolean };
 
 /** The handshake of two attached disks. */
 export function compare<T extends Party>(one: T, other: T): Verdict<T> {
@@ -98,5 +101,7 @@ function kinship<T extends Party>(one: T, other: T) {
   if (own.base === peer.base && own.base !== NO_GENERATION) {
     return 'split' as const;
   }
-  return own.history.some((id) => peer.history.includes(id)) ? ('far-split' as const) : ('unrelated' as const);
+  return own.history.some((id) => peer.history.includes(id))
+    ? ('far-split' as const)
+    : ('unrelated' as const);
 }
