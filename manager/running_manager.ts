@@ -273,6 +273,7 @@ export class RunningManager {
     this.metrics = new ManagerMetrics({
       clock,
       store,
+      volumes,
       dispatcher,
       raftStatus: () => raft.status(),
       isLeader: () => this.leads,

@@ -7,7 +7,7 @@ import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { shellWord } from '../../shared/text.ts';
 import { type Cargo, cargoOf } from '../data_moves/plan/move_plan.ts';
 import { copyOn } from '../homes/records.ts';
-import type { Site } from '../homes/whereabouts.ts';
+import type { HomeSources, Site } from '../homes/whereabouts.ts';
 import { beginOperation } from '../operations/records.ts';
 import type { ReadView } from '../store/api.ts';
 import { serves } from './decide.ts';
@@ -38,21 +38,20 @@ export interface Wish {
   readonly author: string;
 }
 
+interface Planner extends HomeSources {
+  readonly now: number;
+  readonly newId: () => string;
+}
+
 /** @returns the operation, or why there is none */
 export function beginMirror(on: MirrorWriter, wish: Wish): MirrorOperation | string {
-  const { tx } = on;
+  const { tx, places, random } = on;
   const cargo = cargoOf(tx, [wish.name], wish.home.nodeId);
-  const [present, other] = new Set(cargo.names.flatMap((name) => mirrorOf(tx, name, wish.home.nodeId) ?? []));
-  if (other !== undefined) {
-    return `its group has two mirrors: end one with \`skein volume mirror --off ${shellWord(other.names[0] ?? '')}\``;
-  }
-  const problem = clusterProblem(tx) ?? groupProblem(tx, cargo, wish.home);
-  const record =
-    problem ?? (present === undefined ? made(on, wish, cargo) : changed(on, present, wish, cargo));
+  const record = recordFor({ view: tx, places, now: tx.now, newId: () => newId(random) }, wish, cargo);
   if (typeof record === 'string') {
     return record;
   }
-  if (present === undefined) {
+  if (tx.get('mirror', record.id) === undefined) {
     tx.create('mirror', record);
   } else {
     putMirror(tx, record);
@@ -60,9 +59,36 @@ export function beginMirror(on: MirrorWriter, wish: Wish): MirrorOperation | str
   return begin(on, { mirrorId: record.id, names: cargo.names, isEnd: false }, wish.author);
 }
 
+/** What `beginMirror` would say against the wish of a label. */
+export function wishProblem(
+  sources: HomeSources,
+  wish: Pick<Wish, 'name' | 'home' | 'sizeBytes'>,
+): string | undefined {
+  const cargo = cargoOf(sources.view, [wish.name], wish.home.nodeId);
+  const record = recordFor(
+    { ...sources, now: 0, newId: () => '' },
+    { ...wish, isLabelled: true, author: '' },
+    cargo,
+  );
+  return typeof record === 'string' ? record : undefined;
+}
+
+function recordFor(on: Planner, wish: Wish, cargo: Cargo): Mirror | string {
+  const { view } = on;
+  const [present, other] = new Set(
+    cargo.names.flatMap((name) => mirrorOf(view, name, wish.home.nodeId) ?? []),
+  );
+  if (other !== undefined) {
+    return `its group has two mirrors: end one with \`skein volume mirror --off ${shellWord(other.names[0] ?? '')}\``;
+  }
+  const problem = clusterProblem(view) ?? groupProblem(view, cargo, wish.home);
+  return problem ?? (present === undefined ? made(on, wish, cargo) : changed(on, present, wish, cargo));
+}
+
 export function beginEnd(on: MirrorWriter, record: Mirror, author: string): MirrorOperation | string {
   return (
-    busyProblem(on, record) ?? begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author)
+    busyProblem({ view: on.tx, places: on.places }, record) ??
+    begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author)
   );
 }
 
@@ -95,8 +121,8 @@ function groupProblem(view: ReadView, { names }: Cargo, home: Site): string | un
   return names.length > MAX_VOLUMES ? `its group has more than ${MAX_VOLUMES} volumes` : undefined;
 }
 
-function busyProblem({ tx, places }: MirrorWriter, record: Mirror): string | undefined {
-  const open = openChangeOf(tx, record.id);
+function busyProblem({ view, places }: HomeSources, record: Mirror): string | undefined {
+  const open = openChangeOf(view, record.id);
   if (open !== undefined) {
     return `its mirror is being changed: wait, or run \`skein operation cancel ${open.id}\``;
   }
@@ -105,10 +131,10 @@ function busyProblem({ tx, places }: MirrorWriter, record: Mirror): string | und
     : `its home ${record.home.hostname} does not serve it now: see \`skein doctor\``;
 }
 
-function made({ tx, places, random }: MirrorWriter, wish: Wish, cargo: Cargo): Mirror | string {
+function made(sources: Planner, wish: Wish, cargo: Cargo): Mirror | string {
   const { home, sizeBytes, node } = wish;
-  const sources = { view: tx, places };
-  const taken = new Set(Array.from(tx.all('mirror'), ({ number }) => number));
+  const { view, now } = sources;
+  const taken = new Set(Array.from(view.all('mirror'), ({ number }) => number));
   const number = Array.from({ length: MAX_MIRRORS }, (_, index) => index).find((one) => !taken.has(one));
   if (number === undefined) {
     return `a cluster takes ${MAX_MIRRORS} mirrors: end one with \`skein volume mirror --off NAME\``;
@@ -127,8 +153,8 @@ function made({ tx, places, random }: MirrorWriter, wish: Wish, cargo: Cargo): M
   }
   return {
     ...planned,
-    id: newId(random),
-    meta: { version: 0, createdAt: tx.now, updatedAt: tx.now },
+    id: sources.newId(),
+    meta: { version: 0, createdAt: now, updatedAt: now },
     names: cargo.names,
     held: [],
     number,
@@ -136,7 +162,7 @@ function made({ tx, places, random }: MirrorWriter, wish: Wish, cargo: Cargo): M
     isNew: true,
     state: 'alone',
     epoch: 1,
-    changedAt: tx.now,
+    changedAt: now,
     mirror,
     linkKey: '',
     wasCurrent: false,
@@ -145,9 +171,7 @@ function made({ tx, places, random }: MirrorWriter, wish: Wish, cargo: Cargo): M
   };
 }
 
-function changed(on: MirrorWriter, record: Mirror, wish: Wish, cargo: Cargo): Mirror | string {
-  const { tx, places } = on;
-  const sources = { view: tx, places };
+function changed(sources: Planner, record: Mirror, wish: Wish, cargo: Cargo): Mirror | string {
   const sizeBytes = wish.sizeBytes || record.sizeBytes;
   if (sizeBytes < record.sizeBytes) {
     return `its mirror has ${binarySize(record.sizeBytes)}, and cannot shrink: end it with --off, and make a smaller one`;
@@ -161,13 +185,13 @@ function changed(on: MirrorWriter, record: Mirror, wish: Wish, cargo: Cargo): Mi
   const node = wish.node?.nodeId === record.mirror?.nodeId ? undefined : wish.node;
   const growing = sizeBytes === record.sizeBytes ? [] : node ? [record.home] : endsOf(record);
   const problem =
-    busyProblem(on, record) ??
+    busyProblem(sources, record) ??
     growing.map((end) => diskProblem(sources, end, sizeBytes - record.sizeBytes)).find(Boolean) ??
     (node && mirrorNodeProblem(sources, next, cargo, node));
   if (problem !== undefined || node === undefined) {
     return problem ?? next;
   }
   // The home has said just now that it has all the data, but it must say so again with the link cut.
-  const { behindSince: _, ...moved } = inNextEpoch(tx, withMirrorOn(next, node), { state: 'parting' });
+  const { behindSince: _, ...moved } = inNextEpoch(sources, withMirrorOn(next, node), { state: 'parting' });
   return moved;
 }

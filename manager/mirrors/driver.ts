@@ -7,7 +7,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { binarySize } from '../../shared/formats/units.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
-import type { Mirror, MirrorWork } from '../../shared/model/volumes/mirror.ts';
+import { copyShare, type Mirror, type MirrorWork } from '../../shared/model/volumes/mirror.ts';
 import type { Conversion, DiskReport, MirrorSteps } from '../../shared/protocol/mirrors.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { cargoOf, stopProblem } from '../data_moves/plan/move_plan.ts';
@@ -154,7 +154,7 @@ class MirrorAttempt {
       }
       if (record.state === 'copying' && report?.link === 'connected' && report.leftBytes < least) {
         [least, advancedAt] = [report.leftBytes, clock.monotonic()];
-        this.show(`copying to ${to}: ${copyShare(record, report)}%, ${binarySize(least)} left`);
+        this.show(`copying to ${to}: ${copyShare(record.sizeBytes, least)}%, ${binarySize(least)} left`);
       }
       if (clock.monotonic() - advancedAt > STALL_MS) {
         throw refusal(`the copy to ${to} does not advance. skein keeps trying: see \`skein doctor\``);
@@ -225,14 +225,6 @@ class MirrorAttempt {
   private show(text: string, state: 'busy' | 'done' = 'busy'): void {
     this.attempt.show([{ name: this.work.names.join(', '), state, text }]);
   }
-}
-
-/** Whole percent. */
-export function copyShare(
-  { sizeBytes }: Pick<Mirror, 'sizeBytes'>,
-  { leftBytes }: Pick<DiskReport, 'leftBytes'>,
-): number {
-  return Math.max(0, Math.floor(100 * (1 - leftBytes / sizeBytes)));
 }
 
 /** A task that waits for this very mirror has mounted nothing. */

@@ -60,7 +60,11 @@ export function putMirror(tx: WriteTransaction, record: Mirror): void {
 }
 
 /** All reports so far no longer count for it. */
-export function inNextEpoch({ now }: WriteTransaction, record: Mirror, change: Partial<Mirror> = {}): Mirror {
+export function inNextEpoch(
+  { now }: Pick<WriteTransaction, 'now'>,
+  record: Mirror,
+  change: Partial<Mirror> = {},
+): Mirror {
   const next = { ...record, ...change, epoch: (change.epoch ?? record.epoch) + 1, changedAt: now };
   return record.state === 'current' && next.state !== 'current' ? { ...next, behindSince: now } : next;
 }

@@ -10,6 +10,8 @@ interface Answer extends NodeDisks {
   readonly at: number;
   /** The ids of the disks that the node was told to give up in that call. */
   readonly dismissed: readonly Id[];
+  /** When the link of each disk, or what its copy has left, last changed. */
+  readonly changedAt: ReadonlyMap<Id, number>;
 }
 
 export class MirrorReports {
@@ -26,7 +28,17 @@ export class MirrorReports {
 
   take(nodeId: Id, orders: readonly DiskOrder[], disks: NodeDisks): void {
     const dismissed = orders.filter(({ role }) => role === 'former').map(({ id }) => id);
-    this.answers.set(nodeId, { ...disks, at: this.now(), dismissed });
+    const at = this.now();
+    const last = this.answers.get(nodeId);
+    const changedAt = new Map(
+      disks.disks.map(({ id, link, leftBytes }) => {
+        const isStill = last?.disks.some(
+          (one) => one.id === id && one.link === link && one.leftBytes === leftBytes,
+        );
+        return [id, (isStill ? last?.changedAt.get(id) : undefined) ?? at];
+      }),
+    );
+    this.answers.set(nodeId, { ...disks, at, dismissed, changedAt });
   }
 
   forget(nodeId: Id): void {
@@ -39,6 +51,11 @@ export class MirrorReports {
 
   silentMs(nodeId: Id): number {
     return this.now() - (this.answers.get(nodeId)?.at ?? this.beganAt);
+  }
+
+  /** For how long the copy of this disk has not advanced. */
+  stillMs(nodeId: Id, id: Id): number {
+    return this.now() - (this.answers.get(nodeId)?.changedAt.get(id) ?? this.beganAt);
   }
 
   /** True if it has answered just now. */

@@ -1,20 +1,25 @@
 // The JSON of the calls about mirrors, for the daemon and its clients.
 import type { MirrorState } from '../model/volumes/mirror.ts';
 
-export interface MirrorJson {
+export interface MirrorFactsJson {
   readonly ID: string;
-  readonly Names: readonly string[];
-  readonly SizeBytes: number;
-  readonly Port: number;
   readonly State: MirrorState;
+  readonly SizeBytes: number;
+  readonly LeftBytes: number;
+  readonly IsLabelled: boolean;
+  readonly BehindSince?: string;
+}
+
+export interface MirrorJson extends MirrorFactsJson {
+  readonly Names: readonly string[];
+  readonly Port: number;
   readonly HomeID: string;
   readonly Home: string;
   /** Both empty while no node is chosen. */
   readonly MirrorID: string;
   readonly Mirror: string;
   readonly IsServing: boolean;
-  readonly LeftBytes: number;
-  readonly BehindSince?: string;
+  /** Why the death of the home would need a person now. Empty if it would not. */
   readonly Risk: string;
 }
 

@@ -133,13 +133,32 @@ export interface PromoteRequest {
   readonly dryRun: boolean;
 }
 
-/** A mirror as operators see it. */
-export interface ListedMirror {
+/** What the list of the cluster's data has of a mirror. */
+export interface MirrorFacts {
   readonly id: Id;
-  readonly names: readonly string[];
-  readonly sizeBytes: number;
-  readonly port: number;
   readonly state: MirrorState;
+  readonly sizeBytes: number;
+  /** Of the copy that runs. The whole size if the mirror is not current and no link tells. */
+  readonly leftBytes: number;
+  /** It ends with its label. */
+  readonly isLabelled: boolean;
+  readonly behindSince?: number;
+}
+
+/** Why the death of the home would need a person now. */
+export interface MirrorRisk {
+  /** Begins with a clause, and has the remedy. */
+  readonly text: string;
+  /** For a shell on a manager. It mends the risk or shows its cause, and it gives up no data. */
+  readonly command: string;
+  /** skein is at work on it, and needs no help. */
+  readonly isPassing: boolean;
+}
+
+/** A mirror as operators see it. */
+export interface ListedMirror extends MirrorFacts {
+  readonly names: readonly string[];
+  readonly port: number;
   readonly homeId: Id;
   readonly home: string;
   /** Both empty while no node is chosen. */
@@ -147,9 +166,5 @@ export interface ListedMirror {
   readonly mirror: string;
   /** The home has the volumes, and acknowledges writes. */
   readonly isServing: boolean;
-  /** Of the copy that runs. */
-  readonly leftBytes: number;
-  readonly behindSince?: number;
-  /** Why the death of the home would need a person now, with the remedy. Empty if it would not. */
-  readonly risk: string;
+  readonly risk?: MirrorRisk;
 }

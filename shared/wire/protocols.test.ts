@@ -1,7 +1,7 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { listedMirror } from '../../test/support/arbitraries/mirrors.ts';
+import { listedMirror, mirrorFacts } from '../../test/support/arbitraries/mirrors.ts';
 import * as model from '../../test/support/arbitraries/objects.ts';
 import * as protocol from '../../test/support/arbitraries/protocols.ts';
 import { listedTask } from '../../test/support/arbitraries/siblings.ts';
@@ -74,16 +74,20 @@ const submission = {
   wish: model.rolloutWish,
   timeoutMs: values.count,
 };
-const dataCopy = record({
+const copyFields = {
   name: values.text,
   nodeId: values.id,
   hostname: values.text,
-  state: fc.constantFrom('home', 'planned', 'left', 'shared', 'copy'),
+  state: fc.constantFrom('home', 'planned', 'left', 'shared', 'copy', 'mirror'),
   absence: values.text,
   users: values.texts,
   replicas: values.texts,
   apart: values.texts,
-});
+};
+const dataCopy = fc.oneof(
+  record(copyFields),
+  record({ ...copyFields, mirror: mirrorFacts, unmetLabel: values.text }),
+);
 const dryRun = record({
   spec: model.serviceSpec,
   warnings: values.texts,

@@ -1,7 +1,16 @@
 // Calls of skein that list, change and promote mirrors.
 import type { FastifyInstance } from 'fastify';
-import type { MirrorAnswerJson, MirrorJson, MirrorListJson } from '../../../shared/api/mirrors.ts';
-import type { ListedMirror, MirrorAnswer } from '../../../shared/protocol/mirrors.ts';
+import type {
+  MirrorAnswerJson,
+  MirrorFactsJson,
+  MirrorJson,
+  MirrorListJson,
+} from '../../../shared/api/mirrors.ts';
+import type { Labels } from '../../../shared/model/meta.ts';
+import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
+import type { ListedMirror, MirrorAnswer, MirrorFacts } from '../../../shared/protocol/mirrors.ts';
+import { shellWord } from '../../../shared/text.ts';
+import { badVolume } from '../../../worker/volume/errors.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { authorName } from '../client_name.ts';
 import { body, callContext, Query } from '../request.ts';
@@ -39,21 +48,37 @@ export function mirrorRoutes(app: FastifyInstance, { node }: ClusterBackend): vo
   });
 }
 
-export function writeMirror(mirror: ListedMirror): MirrorJson {
+/** The leader reads the label only from the mounts of services, so on a new volume it would promise what nobody keeps. */
+export function refuseMirrorLabel(name: string, labels: Labels): void {
+  if (MIRROR_LABEL in labels) {
+    throw badVolume(
+      `the label ${MIRROR_LABEL} works only in a stack file or in the mount of a service. Create the volume without it. Once a service uses it, run \`skein volume mirror --size 20g ${shellWord(name)}\``,
+    );
+  }
+}
+
+export function writeMirrorFacts(facts: MirrorFacts): MirrorFactsJson {
   return {
-    ID: mirror.id,
+    ID: facts.id,
+    State: facts.state,
+    SizeBytes: facts.sizeBytes,
+    LeftBytes: facts.leftBytes,
+    IsLabelled: facts.isLabelled,
+    ...(facts.behindSince !== undefined && { BehindSince: new Date(facts.behindSince).toISOString() }),
+  };
+}
+
+function writeMirror(mirror: ListedMirror): MirrorJson {
+  return {
+    ...writeMirrorFacts(mirror),
     Names: mirror.names,
-    SizeBytes: mirror.sizeBytes,
     Port: mirror.port,
-    State: mirror.state,
     HomeID: mirror.homeId,
     Home: mirror.home,
     MirrorID: mirror.mirrorId,
     Mirror: mirror.mirror,
     IsServing: mirror.isServing,
-    LeftBytes: mirror.leftBytes,
-    ...(mirror.behindSince !== undefined && { BehindSince: new Date(mirror.behindSince).toISOString() }),
-    Risk: mirror.risk,
+    Risk: mirror.risk?.text ?? '',
   };
 }
 

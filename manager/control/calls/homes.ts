@@ -16,6 +16,7 @@ import {
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { shellWord } from '../../../shared/text.ts';
 import { keepingWays, removalWay, waysText } from '../../advice/advice.ts';
 import type { AdviceSources } from '../../advice/advice_case.ts';
 import { withAdvice } from '../../advice/advised_copies.ts';
@@ -24,6 +25,7 @@ import { activeMoveOf } from '../../operations/move_records.ts';
 import { outlook } from '../../advice/outlook.ts';
 import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
 import { releaseHome } from '../../homes/release.ts';
+import { mirrorOn } from '../../homes/spares.ts';
 import { awaitedHomes, replicaName } from '../../advice/waiters.ts';
 import { hostsText, listed } from '../../advice/words/waits.ts';
 import { isPinnedTo, siteOf } from '../../homes/whereabouts.ts';
@@ -137,6 +139,11 @@ function chooseCopy(view: ReadView, name: string, node: string): Copy {
   if (other !== undefined) {
     const where = node === '' ? hostsText(found) : listed(found.map((one) => one.nodeId));
     throw invalid(`${dataText(name)} is on ${where}: choose one with --node`);
+  }
+  if (copy.state === 'left' && mirrorOn(view, name, copy.nodeId) !== undefined) {
+    throw precondition(
+      `${copy.hostname} keeps the mirror of ${dataText(name)}: choose another node with \`skein volume mirror --node NODE ${shellWord(name)}\``,
+    );
   }
   if (copy.state === 'left' && !isFolder(name) && !isAway({ absence: absenceOf(view, copy.nodeId) })) {
     throw precondition(

@@ -120,8 +120,10 @@ import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mirror as _skein_v1_Mirror, Mirror__Output as _skein_v1_Mirror__Output } from './skein/v1/Mirror.ts';
 import type { MirrorAnswer as _skein_v1_MirrorAnswer, MirrorAnswer__Output as _skein_v1_MirrorAnswer__Output } from './skein/v1/MirrorAnswer.ts';
+import type { MirrorFacts as _skein_v1_MirrorFacts, MirrorFacts__Output as _skein_v1_MirrorFacts__Output } from './skein/v1/MirrorFacts.ts';
 import type { MirrorList as _skein_v1_MirrorList, MirrorList__Output as _skein_v1_MirrorList__Output } from './skein/v1/MirrorList.ts';
 import type { MirrorNode as _skein_v1_MirrorNode, MirrorNode__Output as _skein_v1_MirrorNode__Output } from './skein/v1/MirrorNode.ts';
+import type { MirrorRisk as _skein_v1_MirrorRisk, MirrorRisk__Output as _skein_v1_MirrorRisk__Output } from './skein/v1/MirrorRisk.ts';
 import type { MirrorWork as _skein_v1_MirrorWork, MirrorWork__Output as _skein_v1_MirrorWork__Output } from './skein/v1/MirrorWork.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
@@ -378,9 +380,11 @@ export interface ProtoGrpcType {
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
       Mirror: MessageTypeDefinition<_skein_v1_Mirror, _skein_v1_Mirror__Output>
       MirrorAnswer: MessageTypeDefinition<_skein_v1_MirrorAnswer, _skein_v1_MirrorAnswer__Output>
+      MirrorFacts: MessageTypeDefinition<_skein_v1_MirrorFacts, _skein_v1_MirrorFacts__Output>
       MirrorList: MessageTypeDefinition<_skein_v1_MirrorList, _skein_v1_MirrorList__Output>
       MirrorNode: MessageTypeDefinition<_skein_v1_MirrorNode, _skein_v1_MirrorNode__Output>
       MirrorPhase: EnumTypeDefinition
+      MirrorRisk: MessageTypeDefinition<_skein_v1_MirrorRisk, _skein_v1_MirrorRisk__Output>
       MirrorState: EnumTypeDefinition
       MirrorWork: MessageTypeDefinition<_skein_v1_MirrorWork, _skein_v1_MirrorWork__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Meta } from '../../../shared/model/meta.ts';
 import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
 import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';
-import type { ListedMirror } from '../../../shared/protocol/mirrors.ts';
+import type { ListedMirror, MirrorFacts, MirrorRisk } from '../../../shared/protocol/mirrors.ts';
 import { count, id, record, text, texts, time } from './values.ts';
 
 const end = record<MoveEnd>({ nodeId: id, hostname: text });
@@ -43,21 +43,28 @@ export const mirrorWork = record<MirrorWork>({
   phase: fc.constantFrom('preparing', 'converting', 'syncing'),
 });
 
+const facts = {
+  id,
+  state,
+  sizeBytes: fc.maxSafeNat(),
+  leftBytes: fc.maxSafeNat(),
+  isLabelled: fc.boolean(),
+  behindSince: time,
+};
+
+export const mirrorFacts = record<MirrorFacts>(facts, ['behindSince']);
+
 export const listedMirror = record<ListedMirror>(
   {
-    id,
+    ...facts,
     names: texts,
-    sizeBytes: fc.maxSafeNat(),
     port: fc.nat(65_535),
-    state,
     homeId: id,
     home: text,
     mirrorId: text,
     mirror: text,
     isServing: fc.boolean(),
-    leftBytes: fc.maxSafeNat(),
-    behindSince: time,
-    risk: text,
+    risk: record<MirrorRisk>({ text, command: text, isPassing: fc.boolean() }),
   },
-  ['behindSince'],
+  ['behindSince', 'risk'],
 );

@@ -1,38 +1,30 @@
 // Original file: proto/mirrors.proto
 
-import type { MirrorState as _skein_v1_MirrorState, MirrorState__Output as _skein_v1_MirrorState__Output } from '../../skein/v1/MirrorState.ts';
-import type { Long } from '@grpc/proto-loader';
+import type { MirrorFacts as _skein_v1_MirrorFacts, MirrorFacts__Output as _skein_v1_MirrorFacts__Output } from '../../skein/v1/MirrorFacts.ts';
+import type { MirrorRisk as _skein_v1_MirrorRisk, MirrorRisk__Output as _skein_v1_MirrorRisk__Output } from '../../skein/v1/MirrorRisk.ts';
 
 export interface ListedMirror {
-  'id'?: (string);
+  'facts'?: (_skein_v1_MirrorFacts | null);
   'names'?: (string)[];
-  'sizeBytes'?: (number | string | Long);
   'port'?: (number);
-  'state'?: (_skein_v1_MirrorState);
   'homeId'?: (string);
   'home'?: (string);
   'mirrorId'?: (string);
   'mirror'?: (string);
   'isServing'?: (boolean);
-  'leftBytes'?: (number | string | Long);
-  'behindSinceUs'?: (number | string | Long);
-  'risk'?: (string);
-  '_behindSinceUs'?: "behindSinceUs";
+  'risk'?: (_skein_v1_MirrorRisk | null);
+  '_risk'?: "risk";
 }
 
 export interface ListedMirror__Output {
-  'id': (string);
+  'facts': (_skein_v1_MirrorFacts__Output | null);
   'names': (string)[];
-  'sizeBytes': (number);
   'port': (number);
-  'state': (_skein_v1_MirrorState__Output);
   'homeId': (string);
   'home': (string);
   'mirrorId': (string);
   'mirror': (string);
   'isServing': (boolean);
-  'leftBytes': (number);
-  'behindSinceUs'?: (number);
-  'risk': (string);
-  '_behindSinceUs'?: "behindSinceUs";
+  'risk'?: (_skein_v1_MirrorRisk__Output | null);
+  '_risk'?: "risk";
 }
