@@ -35,14 +35,15 @@ import {
   volumeOfOtherDriver,
 } from './errors.ts';
 import { fill } from './fill.ts';
-import { isKept } from './marks/kept.ts';
 import { Mounter } from './mounter.ts';
 import { withPinnedPlace } from './pinned_place.ts';
 import { PluginParts } from './plugins/plugin_parts.ts';
 import { PluginWatch } from './plugins/plugin_watch.ts';
+import { pruneVolumes } from './prune.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
+import { VolumeUsers } from './volume_users.ts';
 import { freeProject, limitSize } from './size_limit.ts';
 import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
 
@@ -89,10 +90,7 @@ export class LocalVolumes {
   private readonly directory: string;
   private readonly records: VolumeRecords;
   private readonly mounts: VolumeMounts;
-  /** Names of the volumes that each living container sees. */
-  private readonly seen = new Map<string, Set<string>>();
-  /** Holders of each volume in use. */
-  private readonly holders = new Map<string, Set<string>>();
+  private readonly users = new VolumeUsers();
   private readonly definitions = new Turns();
   private readonly copies = new Turns();
   /** Two volumes that chose a project at the same time would share one limit. */
@@ -120,7 +118,7 @@ export class LocalVolumes {
       plugins: this.plugins,
       records: this.records,
       definitions: this.definitions,
-      dropUnused: async (name) => (this.holders.has(name) ? undefined : this.drop(name)),
+      dropUnused: async (name) => (this.users.isHeld(name) ? undefined : this.drop(name)),
       onFound: () => this.changed(),
       onCreated: (volume) => this.created(volume),
     });
@@ -135,11 +133,7 @@ export class LocalVolumes {
   async takeUp(living: readonly VolumeUser[]): Promise<void> {
     const volumes = await this.records.all();
     await this.mounts.takeUp(volumes, living);
-    for (const { id, sources } of living) {
-      const isSeen = ({ mountpoint }: LocalVolume): boolean =>
-        sources.some((source) => `${source}/`.startsWith(`${mountpoint}/`));
-      this.seen.set(id, new Set(volumes.filter(isSeen).map(({ name }) => name)));
-    }
+    this.users.takeUp(volumes, living);
     await this.records.removeAbandoned(this.clock.now());
     await this.records.finishRemovals();
   }
@@ -206,12 +200,7 @@ export class LocalVolumes {
       }
       await this.records.rename(await this.records.put({ ...volume, labels }), name);
       await syncDirectory(this.directory);
-      this.holders.delete(anonymous);
-      for (const names of this.seen.values()) {
-        if (names.delete(anonymous)) {
-          names.add(name);
-        }
-      }
+      this.users.rename(anonymous, name);
       this.changed();
     });
   }
@@ -324,7 +313,7 @@ export class LocalVolumes {
 
   /** The containers that have the volume mounted. */
   runningOn(name: string): readonly string[] {
-    return [...this.seen].filter(([, names]) => names.has(name)).map(([container]) => container);
+    return this.users.runningOn(name);
   }
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
@@ -332,33 +321,15 @@ export class LocalVolumes {
     return planOf(volume).fileSystem === undefined ? liveTreeSize(volume.mountpoint, signal) : undefined;
   }
 
-  /** Removes the local volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
   async prune(chosen: (volume: LocalVolume) => boolean, signal: AbortSignal): Promise<PrunedVolumes> {
-    const unused = (await this.list()).filter(
-      (volume) => volume.driver === LOCAL_DRIVER && !this.holders.has(volume.name) && chosen(volume),
-    );
-    const names: string[] = [];
-    let reclaimedBytes = 0;
-    for (const volume of unused.filter((one) => !isKept(one))) {
-      signal.throwIfAborted();
-      const { name } = volume;
-      const bytes = (await this.sizeOf(volume)) ?? 0;
-      // A container may use it by now, or have used it.
-      const now = await this.find(name);
-      if (now?.driver === LOCAL_DRIVER && !isKept(now) && !this.holders.has(name)) {
-        await this.remove(name);
-        names.push(name);
-        reclaimedBytes += bytes;
-      }
-    }
-    this.emit(pruneEvent('volume', reclaimedBytes));
-    return { names, reclaimedBytes, kept: unused.filter(isKept).map(({ name }) => name) };
+    const pruned = await pruneVolumes(this, chosen, signal);
+    this.emit(pruneEvent('volume', pruned.reclaimedBytes));
+    return pruned;
   }
 
   /** Marks the volume as used by `holder`, so that it cannot be removed. */
   hold(name: string, holder: string): void {
-    const holders = this.holders.get(name) ?? new Set();
-    this.holders.set(name, holders.add(holder));
+    this.users.hold(name, holder);
     this.noteUse(name);
   }
 
@@ -366,13 +337,8 @@ export class LocalVolumes {
   async release(holder: string): Promise<void> {
     this.sideWork.release(holder);
     await this.unmount(holder);
-    for (const [name, holders] of this.holders) {
-      if (holders.delete(holder)) {
-        this.noteUse(name);
-      }
-      if (holders.size === 0) {
-        this.holders.delete(name);
-      }
+    for (const name of this.users.release(holder)) {
+      this.noteUse(name);
     }
   }
 
@@ -383,7 +349,7 @@ export class LocalVolumes {
   }
 
   holdersOf(name: string): readonly string[] {
-    return [...(this.holders.get(name) ?? [])];
+    return this.users.holdersOf(name);
   }
 
   /**
@@ -399,7 +365,6 @@ export class LocalVolumes {
   ): Promise<void> {
     const { fileSystem } = planOf(volume);
     const { name, mountpoint } = volume;
-    const see = () => this.seen.set(container, (this.seen.get(container) ?? new Set<string>()).add(name));
     if (fileSystem === undefined) {
       // Its files may be on their way to a mirrored disk, or off it.
       await this.definitions.run(name, async () => {
@@ -409,12 +374,12 @@ export class LocalVolumes {
         ) {
           throw mirrorNotOpen(name);
         }
-        see();
+        this.users.see(name, container);
       });
     } else {
       signal.throwIfAborted();
       await untilAborted(this.mounts.join(volume, fileSystem, container), signal);
-      see();
+      this.users.see(name, container);
     }
     this.emitOf(volume, 'mount', { ...shown, container: shownId(container) });
   }
@@ -422,9 +387,7 @@ export class LocalVolumes {
   /** Ends the mounts of a container that has ended. It may still hold its volumes. */
   async unmount(container: string): Promise<void> {
     await this.mounts.leave(container);
-    const names = this.seen.get(container) ?? [];
-    this.seen.delete(container);
-    for (const name of names) {
+    for (const name of this.users.unsee(container)) {
       const driver = (await this.records.get(name))?.driver ?? LOCAL_DRIVER;
       this.emitOf({ name, driver }, 'unmount', { container: shownId(container) });
     }
@@ -494,7 +457,7 @@ export class LocalVolumes {
   /** Runs in the volume's turn. */
   private async drop(name: string): Promise<void> {
     const volume = await this.inspect(name);
-    if (!this.holders.has(name)) {
+    if (!this.users.isHeld(name)) {
       await this.mirrors?.beforeRemoval(volume);
     }
     await this.requireUnused(name);
@@ -580,7 +543,7 @@ export class LocalVolumes {
       throw volumeDiffers(name, 'has its data here');
     }
     const polling = { clock: this.clock, everyMs: RELEASE_POLL_MS, limitMs: RELEASE_WAIT_MS };
-    await poll(polling, () => (this.holders.has(name) ? undefined : true));
+    await poll(polling, () => (this.users.isHeld(name) ? undefined : true));
     const users = this.holdersOf(name);
     if (users.length > 0) {
       throw volumeDiffers(name, `is in use by ${users.join(', ')}`);
