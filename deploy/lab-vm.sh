@@ -190,14 +190,15 @@ boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
   { echo -10 >"/proc/$(cat "$RUN/$host/machine.pid")/autogroup"; } 2>/dev/null || true
 }
 
-# Boots a User Mode Linux, which is a process of this machine.
+# Boots a User Mode Linux, which is a process of this machine. Each system call wakes that kernel, and that is three times
+# as fast on the same processor.
 boot_process() { # HOST NUMBER BASE WORDS
   local host=$1 number=$2 base=$3 words=$4
   rm -f "$RUN/$host/root.cow"
   (
     cd /
     # shellcheck disable=SC2086
-    exec setsid sh -c "$FIRST" sh nsenter --net="/run/netns/$SWITCH" "$UML_KERNEL" "uml_dir=$RUN/$host/" umid=machine "mem=${MEMORY_MIB}M" \
+    exec setsid sh -c "$FIRST" sh taskset -c $((number % $(nproc))) nsenter --net="/run/netns/$SWITCH" "$UML_KERNEL" "uml_dir=$RUN/$host/" umid=machine "mem=${MEMORY_MIB}M" \
       "ubda=$RUN/$host/root.cow,$base/root.img" "ubdb=$STATE/$host/data.img" "ubdcr=$STATE/product.img" \
       root=/dev/ubda rw init=/sbin/init con=null con0=null,fd:1 ssl=null $words \
       "vec0:transport=tap,gro=1,ifname=$host,mac=$(mac_of 00 "$number")" \
