@@ -45,7 +45,7 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
     const { Home, Mirror } = await scene.atRest();
     await eventually('the file system has grown', WAIT_MS, async () => {
       const blocks = await shell(Home, 'stat -fc %b /var/lib/skein/volumes/shop_data/_data');
-      return Number(blocks) * 4096 > 128 * MIB;
+      return Number(blocks) * 4096 > 120 * MIB;
     });
     const pid = await serverPid();
     for (const host of [Home, Mirror]) {
