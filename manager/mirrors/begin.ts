@@ -15,13 +15,11 @@ import { chooseMirrorNode, clusterProblem, diskProblem, mirrorNodeProblem } from
 import type { MirrorWriter } from './next_record.ts';
 import {
   endsOf,
-  inNextEpoch,
   type MirrorOperation,
   mirrorOf,
   openChangeOf,
   putMirror,
   reportOf,
-  withMirrorOn,
 } from './records.ts';
 
 /** As for a move. */
@@ -191,7 +189,6 @@ function changed(sources: Planner, record: Mirror, wish: Wish, cargo: Cargo): Mi
   if (problem !== undefined || node === undefined) {
     return problem ?? next;
   }
-  // The home has said just now that it has all the data, but it must say so again with the link cut.
-  const { behindSince: _, ...moved } = inNextEpoch(sources, withMirrorOn(next, node), { state: 'parting' });
-  return moved;
+  // The present mirror stays until the home has said, with the link cut, that it has all the data.
+  return { ...next, successor: node };
 }

@@ -23,6 +23,7 @@ const LINKED = { link: 'connected', peerDisk: 'whole', linkId: linkIdOf(LINK_KEY
 const SERVING = { ...PRIMARY, ...LINKED };
 const PARTED = { linkId: linkIdOf(LINK_KEY) };
 const REBOOTED = { disk: 'sound' } as const;
+const THIRD = { nodeId: 'n3', hostname: 'h3' };
 const PART: Decision = { kind: 'part', needsFullCopy: false };
 const PART_FOR_COPY: Decision = { kind: 'part', needsFullCopy: true };
 
@@ -57,6 +58,7 @@ describe('alone', () =>
       'stay',
     ],
     ['a mirror that is behind is never promoted', { mirror: PARTED, ageMs: REPLACE_AFTER_MS }, 'stay'],
+    ['a chosen node takes the place of the mirror', { record: { successor: THIRD }, home: PRIMARY, mirror: {} }, 'replace'],
     ['a silent mirror is awaited', { home: PRIMARY, ageMs: REPLACE_AFTER_MS - 1 }, 'stay'],
     ['a lost mirror is replaced', { home: PRIMARY, ageMs: REPLACE_AFTER_MS }, 'replace'],
   ]));
@@ -83,6 +85,7 @@ describe('copying', () =>
 
 describe('current', () =>
   table({ state: 'current', wasCurrent: true }, [
+    ['a chosen node parts the two', { record: { successor: THIRD }, home: SERVING, mirror: LINKED }, PART],
     ['all is well', { home: SERVING, mirror: LINKED }, 'stay'],
     ['a silent skeind on the mirror changes nothing', { home: SERVING }, 'stay'],
     ['a silent skeind on the home changes nothing', { mirror: LINKED }, 'stay'],

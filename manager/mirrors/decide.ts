@@ -78,6 +78,9 @@ function whileAlone(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
   if (record.needsFullCopy) {
     return { kind: 'copy-anew' };
   }
+  if (record.successor !== undefined) {
+    return { kind: 'replace' };
+  }
   if (isAttached(mirror.report) && !mirror.report?.isPrimary && mirror.report?.copy === record.copy) {
     return ageMs >= RELINK_AFTER_MS || record.linkKey === '' ? { kind: 'link' } : STAY;
   }
@@ -96,6 +99,9 @@ function whileLinked(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
     const isRefused =
       record.state === 'copying' && [own, other].some((one) => one?.link === 'cut' && isOnLink(record, one));
     return { kind: 'part', needsFullCopy: hasFailed || isRefused };
+  }
+  if (record.successor !== undefined && serves(own)) {
+    return { kind: 'part', needsFullCopy: false };
   }
   if (own.link === 'waiting') {
     return record.state === 'current' || ageMs >= LINK_WAIT_MS

@@ -148,7 +148,7 @@ class MirrorAttempt {
       const record = this.record();
       const report = this.report();
       const to = record.mirror?.hostname ?? 'a second node';
-      if (record.state === 'current' && report?.grownBytes === record.sizeBytes) {
+      if (record.state === 'current' && !record.successor && report?.grownBytes === record.sizeBytes) {
         this.show(`mirrored on ${to}`, 'done');
         return true;
       }

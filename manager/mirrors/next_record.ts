@@ -6,7 +6,7 @@ import type { Random } from '../../shared/random.ts';
 import { cargoOf } from '../data_moves/plan/move_plan.ts';
 import type { HomeWriter } from '../homes/marks.ts';
 import { type Decision, decide, REPLACE_AFTER_MS, type Sight, serves } from './decide.ts';
-import { chooseMirrorNode } from './fitness.ts';
+import { chooseMirrorNode, mirrorNodeProblem } from './fitness.ts';
 import { handOver, handOverProblem } from './hand_over.ts';
 import { learned } from './learn.ts';
 import { ended, inNextEpoch, openChangeOf, originAtHome, reportOf, withMirrorOn } from './records.ts';
@@ -39,7 +39,7 @@ export function nextRecord(on: MirrorWriter, stored: Mirror): Mirror | undefined
 }
 
 function decided(on: MirrorWriter, record: Mirror, decision: Decision): Mirror {
-  const { tx, places, random } = on;
+  const { tx, random } = on;
   switch (decision.kind) {
     case 'stay':
       return record;
@@ -66,12 +66,21 @@ function decided(on: MirrorWriter, record: Mirror, decision: Decision): Mirror {
     }
     case 'copy-anew':
       return inNextEpoch(tx, record, { copy: record.copy + 1, needsFullCopy: false });
-    case 'replace': {
-      const cargo = cargoOf(tx, record.names, record.home.nodeId);
-      const site = chooseMirrorNode({ view: tx, places }, record, cargo);
-      return typeof site === 'string' ? record : inNextEpoch(tx, withMirrorOn(record, site));
-    }
+    case 'replace':
+      return replaced(on, record);
   }
+}
+
+/** A successor that no longer fits is forgotten. */
+function replaced({ tx, places }: HomeWriter, { successor, ...record }: Mirror): Mirror {
+  const sources = { view: tx, places };
+  const cargo = cargoOf(tx, record.names, record.home.nodeId);
+  const site =
+    successor === undefined
+      ? chooseMirrorNode(sources, record, cargo)
+      : (mirrorNodeProblem(sources, record, cargo, successor) ?? successor);
+  const isKept = typeof site === 'string' || site.nodeId === record.mirror?.nodeId;
+  return isKept ? record : inNextEpoch(tx, withMirrorOn(record, site));
 }
 
 /** Follows what is on the disk. Only an empty disk is ever deleted on both nodes. */

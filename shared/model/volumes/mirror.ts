@@ -43,6 +43,8 @@ export interface Mirror {
   readonly home: MoveEnd;
   /** Absent while no node is chosen. */
   readonly mirror?: MoveEnd;
+  /** A person has chosen it as the next mirror. It becomes that when the home goes alone. */
+  readonly successor?: MoveEnd;
   /** The nodes that must still give up their disk. */
   readonly former: readonly FormerNode[];
   /** The secret of the last link. Each link gets a new one. It must reach no answer and no log. */

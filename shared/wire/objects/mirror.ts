@@ -33,6 +33,7 @@ export function encodeMirror({ changedAt, behindSince, ...record }: Mirror): Enc
     meta: encodeMeta(record.meta),
     state: mirrorStates.encode(record.state),
     mirror: record.mirror,
+    successor: record.successor,
     changedAtUs: encodeTime(changedAt),
     behindSinceUs: behindSince === undefined ? undefined : encodeTime(behindSince),
   };
@@ -53,6 +54,7 @@ export function decodeMirror(wire: Mirror__Output): Mirror {
     changedAt: decodeTime(wire.changedAtUs, 'Mirror.changed_at'),
     home: decodeNode(required(wire.home, 'Mirror.home')),
     ...(wire.mirror && { mirror: decodeNode(wire.mirror) }),
+    ...(wire.successor && { successor: decodeNode(wire.successor) }),
     former: wire.former.map((node) => ({ ...decodeNode(node), keepsFiles: node.keepsFiles })),
     linkKey: wire.linkKey,
     wasCurrent: wire.wasCurrent,

@@ -24,6 +24,7 @@ export const mirror = record<Mirror>(
     changedAt: time,
     home: end,
     mirror: end,
+    successor: end,
     former: fc.array(record<FormerNode>({ nodeId: id, hostname: text, keepsFiles: fc.boolean() }), {
       maxLength: 2,
     }),
@@ -33,7 +34,7 @@ export const mirror = record<Mirror>(
     copy: count,
     needsFullCopy: fc.boolean(),
   },
-  ['mirror', 'behindSince'],
+  ['mirror', 'successor', 'behindSince'],
 );
 
 export const mirrorWork = record<MirrorWork>({

@@ -27,8 +27,10 @@ export interface Mirror {
   'behindSinceUs'?: (number | string | Long);
   'copy'?: (number | string | Long);
   'needsFullCopy'?: (boolean);
+  'successor'?: (_skein_v1_MirrorNode | null);
   '_mirror'?: "mirror";
   '_behindSinceUs'?: "behindSinceUs";
+  '_successor'?: "successor";
 }
 
 export interface Mirror__Output {
@@ -51,6 +53,8 @@ export interface Mirror__Output {
   'behindSinceUs'?: (number);
   'copy': (number);
   'needsFullCopy': (boolean);
+  'successor'?: (_skein_v1_MirrorNode__Output | null);
   '_mirror'?: "mirror";
   '_behindSinceUs'?: "behindSinceUs";
+  '_successor'?: "successor";
 }
