@@ -89,7 +89,11 @@ export class MoveAttempt {
     this.attempt.show([
       { name: names.join(', '), state: 'busy', text: `waiting for the mirror on ${to.hostname}` },
     ]);
-    await this.until(NODE_WAIT_MS, (view) => swapProblem(view, recordIn(view), this.move));
+    await this.until(NODE_WAIT_MS, (view) => {
+      const problem = swapProblem(view, recordIn(view), this.move);
+      // A new leader may find the group stopped. It runs again while the mirror is awaited.
+      return problem !== undefined && holdsTasks(this.move) ? raise(interrupted(problem)) : problem;
+    });
     await this.stopGroup();
     await this.until(RELEASE_WAIT_MS, (view) => userProblem({ view, places }, recordIn(view)));
     await this.attempt.write((operation, tx) => {

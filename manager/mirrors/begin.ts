@@ -13,14 +13,7 @@ import type { ReadView } from '../store/api.ts';
 import { serves } from './decide.ts';
 import { chooseMirrorNode, clusterProblem, diskProblem, mirrorNodeProblem } from './fitness.ts';
 import type { MirrorWriter } from './next_record.ts';
-import {
-  endsOf,
-  type MirrorOperation,
-  mirrorOf,
-  openChangeOf,
-  putMirror,
-  reportOf,
-} from './records.ts';
+import { endsOf, type MirrorOperation, mirrorOf, openChangeOf, putMirror, reportOf } from './records.ts';
 
 /** As for a move. */
 const MAX_VOLUMES = 50;

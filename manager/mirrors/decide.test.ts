@@ -58,7 +58,11 @@ describe('alone', () =>
       'stay',
     ],
     ['a mirror that is behind is never promoted', { mirror: PARTED, ageMs: REPLACE_AFTER_MS }, 'stay'],
-    ['a chosen node takes the place of the mirror', { record: { successor: THIRD }, home: PRIMARY, mirror: {} }, 'replace'],
+    [
+      'a chosen node takes the place of the mirror',
+      { record: { successor: THIRD }, home: PRIMARY, mirror: {} },
+      'replace',
+    ],
     ['a silent mirror is awaited', { home: PRIMARY, ageMs: REPLACE_AFTER_MS - 1 }, 'stay'],
     ['a lost mirror is replaced', { home: PRIMARY, ageMs: REPLACE_AFTER_MS }, 'replace'],
   ]));

@@ -19,7 +19,10 @@ it(`no acknowledged row is lost, and any one host may die, in ${SEEDS} histories
 
 it('the home may lose its power while the mirror goes to another node', async () => {
   const step = { who: 'home', forMs: 1_000, dice: 0, pauseMs: 30 } as const;
-  const steps = [{ ...step, kind: 'other-node' }, { ...step, kind: 'power-cut' }] as const;
+  const steps = [
+    { ...step, kind: 'other-node' },
+    { ...step, kind: 'power-cut' },
+  ] as const;
   const { violation, stats } = await mirrorHistory({ seed: 3, steps });
   expect([violation, stats.promotions]).toEqual([undefined, 0]);
 });
