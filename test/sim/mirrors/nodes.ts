@@ -144,7 +144,7 @@ export class MirrorNodes {
     });
     world.schedule(host?.agent?.scope ?? harness, delay(), () => {
       const disks = reached && host && this.disksOf(host);
-      (async () => (disks ? step(disks) : lost()))()
+      void (async () => (disks ? step(disks) : lost()))()
         .then(
           (result) => () => result,
           (error: unknown) => () => raise(error),
