@@ -11,6 +11,7 @@ import type { Random } from '../../shared/random.ts';
 import { cargoOf, stopProblem } from '../data_moves/plan/move_plan.ts';
 import { beginMove } from '../data_moves/plan/move_steps.ts';
 import { bindingCopies } from '../homes/records.ts';
+import { activeMoveOf } from '../operations/move_records.ts';
 import { operationsIn } from '../operations/records.ts';
 import type { ReadView, StoreChange, WriteTransaction } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
@@ -118,8 +119,8 @@ function followLabels(on: MirrorWriter, service: Service): void {
 }
 
 function followRecord(on: MirrorWriter, record: Mirror): void {
-  const { tx, places, random } = on;
-  const { names, home, mirror } = record;
+  const { tx, places } = on;
+  const { names, home } = record;
   const report = reportOf(places.mirrors, record, home);
   if (!report?.isOpen) {
     return;
@@ -131,7 +132,6 @@ function followRecord(on: MirrorWriter, record: Mirror): void {
       bindingCopies(tx, name).some(({ nodeId }) => nodeId === home.nodeId) &&
       !report.inside.some((one) => one.name === name),
   );
-  const mustLeave = record.state === 'current' && (isDraining(node) || node?.spec.availability === 'drain');
   // A stack that is removed keeps its mirror, as it keeps its volumes.
   if (record.isLabelled && cargo.tasks.length > 0 && labelledBytes(cargo) === 0) {
     if (mayBegin(tx, names)) {
@@ -141,10 +141,33 @@ function followRecord(on: MirrorWriter, record: Mirror): void {
     if (mayBegin(tx, names)) {
       beginMirror(on, { name: beside, home, sizeBytes: 0, isLabelled: false, author: AUTHOR });
     }
-  } else if (mustLeave && mirror !== undefined && mayBegin(tx, names)) {
-    if ((handOverProblem(tx, record) ?? stopProblem(tx, names, home.nodeId)) === undefined) {
-      beginMove(tx, newId(random), { names: cargo.names, from: home, to: mirror }, AUTHOR);
+  } else if ((isDraining(node) || node?.spec.availability === 'drain') && mayBegin(tx, names)) {
+    beginSwap(on, record);
+  }
+}
+
+/** For a drain that begins. It then waits for these moves, and does not stop their services for good. */
+export function beginSwaps(on: Pick<MirrorWriter, 'tx' | 'random'>, nodeId: Id): void {
+  for (const record of [...on.tx.all('mirror')].filter(({ home }) => home.nodeId === nodeId)) {
+    if (record.names.every((name) => activeMoveOf(on.tx, name) === undefined)) {
+      beginSwap(on, record);
     }
+  }
+}
+
+function beginSwap({ tx, random }: Pick<MirrorWriter, 'tx' | 'random'>, record: Mirror): void {
+  const { names, home, mirror, state } = record;
+  if (
+    state === 'current' &&
+    mirror &&
+    !(handOverProblem(tx, record) ?? stopProblem(tx, names, home.nodeId))
+  ) {
+    beginMove(
+      tx,
+      newId(random),
+      { names: cargoOf(tx, names, home.nodeId).names, from: home, to: mirror },
+      AUTHOR,
+    );
   }
 }
 
