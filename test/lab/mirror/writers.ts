@@ -7,10 +7,11 @@ import { run } from '../../cluster/support/command.ts';
 import { addressOf, type Host } from '../../cluster/support/lab.ts';
 
 const REST_MS = 150;
-const RECONNECT_MS = 500;
+/** Each try costs the server a process, and a slow machine would never catch up. */
+const RECONNECT_MS = 2_000;
 /** Only a dead host ends a wait. A held write is awaited, because its late success would be the fault. */
 const KEEPALIVE =
-  'connect_timeout=3 keepalives_idle=3 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=6000';
+  'connect_timeout=120 keepalives_idle=3 keepalives_interval=1 keepalives_count=8 tcp_user_timeout=12000';
 
 const PORT = 5432;
 

@@ -1,5 +1,6 @@
 // One mirrored disk of this node. It follows the leader's last order in two lanes, because a step on the file system may wait
 // for held writes, and only a step on the device ends that wait. It knows no kernel and no file.
+import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -145,7 +146,16 @@ export class MirrorDisk {
       if (!this.isOpen || this.tenure.signal.aborted || epoch < this.kept.epoch) {
         throw new SkeinError('unavailable', 'mirror-not-open', 'the mirrored disk is not open here now');
       }
-      await work(this.dependencies.files, AbortSignal.any([asked, this.tenure.signal]));
+      asked.throwIfAborted();
+      const ending = new ChildAbort(this.tenure.signal);
+      const end = () => ending.abort(asked.reason);
+      asked.addEventListener('abort', end);
+      try {
+        await work(this.dependencies.files, ending.signal);
+      } finally {
+        asked.removeEventListener('abort', end);
+        ending.release();
+      }
     });
   }
 

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, open, readdir, rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { poll } from '../../../shared/async/poll.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { syncDirectory, writeDurably } from '../../../shared/durable_file.ts';
 import { SkeinError } from '../../../shared/errors.ts';
@@ -29,6 +30,8 @@ import { DRBDSETUP, type Run, runner } from './programs.ts';
 
 /** Writes may be held for long, and a slow disk copies the largest mirror in this time. */
 const STEP_MS = 6 * 3_600_000;
+/** A task that has ended releases its volumes within this time. */
+const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
 const DATA = '_data';
 const PAPERS = 'volume.json';
 /** Files that are on their way, or replaced. No volume has a name with a dot in front. */
@@ -249,10 +252,11 @@ export class VolumeFiles implements DiskFiles {
     name: string,
     change: (volume: LocalVolume) => Promise<VolumeDefinition | undefined>,
   ) {
-    const { volumes } = this.dependencies;
+    const { volumes, clock } = this.dependencies;
     const holder = `mirror ${this.id}`;
     await volumes.sideWork.claim([name], holder);
     try {
+      await poll({ clock, ...RELEASE_WAIT }, () => volumes.runningOn(name).length === 0 || undefined);
       await volumes.rewrite(name, (volume) => {
         const [user] = volumes.runningOn(name);
         if (user !== undefined) {
