@@ -55,6 +55,9 @@ function mirrorText({ State, SizeBytes, LeftBytes, BehindSince }: MirrorFactsJso
   if (State === 'current' || State === 'unknown') {
     return State;
   }
+  if (State === 'parting' && LeftBytes === 0) {
+    return 'current';
+  }
   if (State === 'copying' && (LeftBytes < SizeBytes || BehindSince === undefined)) {
     return `copying ${copyShare(SizeBytes, LeftBytes)}%`;
   }

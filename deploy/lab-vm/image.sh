@@ -14,7 +14,7 @@ ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
 PACKAGES=(apparmor bash busybox-static conmon crun ipvsadm iproute2 haproxy kmod libstdc++6 mount nftables tini util-linux)
 # The last three are file servers for the tests of volumes.
-AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprogs iputils-ping iperf3 libatomic1 restic runc tcpdump wrk
+AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprogs findutils iputils-ping iperf3 libatomic1 restic runc tcpdump wrk
   nfs-kernel-server samba rpcbind)
 # This machine's Node.js does not run on arm64. So those machines are Debian 13, whose own Node.js is new enough.
 ARM64_PACKAGES=(linux-image-cloud-arm64 nodejs libbz2-1.0 liblzma5 libzstd1)

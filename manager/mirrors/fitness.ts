@@ -4,7 +4,7 @@ import { managerUpgradeProblem, upgradeProblem } from '../../shared/model/featur
 import type { Node } from '../../shared/model/node.ts';
 import { MIB, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import { type Cargo, targetProblem } from '../data_moves/plan/move_plan.ts';
-import { type HomeSources, type Site, siteOf } from '../homes/whereabouts.ts';
+import { allows, type HomeSources, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import { endsOf } from './records.ts';
 
@@ -36,9 +36,13 @@ export function drbdProblem(node: Node): string | undefined {
     : `${hostname} lacks the programs of a mirror: run \`apt-get install drbd-utils e2fsprogs\` there`;
 }
 
-/** Why no two nodes can have a disk. */
-export function nodesProblem(view: ReadView): string | undefined {
-  const problems = Array.from(view.all('node'), drbdProblem);
+/** Why no two nodes that the constraints allow can have a disk. */
+export function nodesProblem(view: ReadView, constraints: readonly string[]): string | undefined {
+  const allowed = [...view.all('node')].filter(({ id }) => allows(view, constraints, siteOf(view, id)));
+  const problems = allowed.map(drbdProblem);
+  if (allowed.length < 2) {
+    return 'the constraints of its service allow no second node: widen them';
+  }
   return problems.filter((one) => one === undefined).length >= 2 ? undefined : problems.find(Boolean);
 }
 

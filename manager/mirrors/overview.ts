@@ -41,9 +41,10 @@ export function mirrorFacts(sources: HomeSources, record: Mirror): MirrorFacts {
     id,
     state,
     sizeBytes,
-    leftBytes: isCopying ? report.leftBytes : state === 'current' ? 0 : sizeBytes,
+    leftBytes: isCopying ? report.leftBytes : record.wasCurrent ? 0 : sizeBytes,
     isLabelled,
-    ...(behindSince !== undefined && { behindSince }),
+    // While they part, nobody acknowledges a write.
+    ...(behindSince !== undefined && !record.wasCurrent && { behindSince }),
   };
 }
 

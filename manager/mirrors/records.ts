@@ -38,6 +38,11 @@ export function openChanges(view: ReadView): readonly MirrorOperation[] {
   );
 }
 
+/** True while its files are copied onto a mirrored disk, or off it. */
+export function isConverting(view: ReadView, name: string): boolean {
+  return openChanges(view).some(({ mirror }) => mirror.phase === 'converting' && mirror.names.includes(name));
+}
+
 export function openChangeOf(view: ReadView, id: Id): MirrorOperation | undefined {
   return openChanges(view).find(({ mirror }) => mirror.mirrorId === id);
 }

@@ -1,5 +1,8 @@
 // The life of a mirror as people lead it, under writing clients. Each test goes on where the one before ended.
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab } from '../cluster/support/lab.ts';
@@ -94,6 +97,32 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
     await scene.expectAllRows();
     await skein('volume mirror --size 128m shop_data');
     await scene.atRest();
+  });
+
+  test('a restored volume returns to its disk, and a failover then has the restored rows', async () => {
+    const { Home } = await scene.atRest();
+    const keys = `${mkdtempSync(`${tmpdir()}/skein-mirror-`)}/keys.env`;
+    onTestFinished(() => rmSync(dirname(keys), { recursive: true }));
+    writeFileSync(keys, 'RESTIC_PASSWORD=a-long-test-password\nSKEIN_PASSPHRASE=a-long-test-passphrase\n');
+    await skein(`backup set --keys-file ${keys} /var/lib/skein/test-backups`);
+    await skein('backup now');
+    await scene.acknowledged();
+    await skein('service scale shop_db=0');
+    await skein('volume restore shop_data');
+    await skein('service scale shop_db=1');
+    await scene.acknowledged();
+    const lost = await scene.writers.lostOn(Home);
+    expect(lost).not.toEqual([]);
+    expect(lost).not.toContain(scene.writers.acknowledged[0]?.id);
+    scene.writers.giveUp(lost);
+    const { Mirror } = await scene.atRest();
+    expect(await shell(Home, 'ls /var/lib/skein/volumes/shop_data.before-*/_data/db')).toContain(
+      'PG_VERSION',
+    );
+    await lab.kill(Home);
+    await scene.acknowledged(Home);
+    await lab.boot(Home);
+    expect(await scene.atRest()).toMatchObject({ Home: Mirror });
   });
 
   test('a mirror that is behind waits for a person, and the old home sets its disk aside', async () => {

@@ -4,9 +4,9 @@ import { isPerNode } from '../../../shared/model/job.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
 import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/model/volumes/mirror_size.ts';
-import { WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
+import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
-import { labelFlag } from '../../../shared/task_data.ts';
+import { labelFlag, sourceOf } from '../../../shared/task_data.ts';
 import { isSingle } from '../../homes/claims.ts';
 import { clusterProblem, nodesProblem } from '../../mirrors/fitness.ts';
 import { hasMirrorLabel } from '../../mirrors/labels.ts';
@@ -29,10 +29,10 @@ export function mirrorLabelChecks(view: ReadView): readonly PartCheck<ServiceSpe
       text,
     ),
     checkParts(
-      problemsOf((mount) =>
+      problemsOf((mount, { task }) =>
         view.byName('mirror', mount.source).length > 0
           ? undefined
-          : (clusterProblem(view) ?? nodesProblem(view)),
+          : (clusterProblem(view) ?? nodesProblem(view, task.placement?.constraints ?? [])),
       ),
       text,
       precondition,
@@ -55,7 +55,7 @@ function mountProblem(view: ReadView, mount: Mount, spec: ServiceSpec): string |
   const labels = mount.volume?.labels ?? {};
   const { fileSystem, sizeBytes } = planOfMount(mount);
   if (parseMirrorSize(labels[MIRROR_LABEL] ?? '') === undefined) {
-    return `${MIRROR_LABEL} is no size: ${MIRROR_SIZE_RULE}`;
+    return `${MIRROR_LABEL} has no valid size: ${MIRROR_SIZE_RULE}`;
   }
   if (mount.source === '' || /\.Node\.|\.Task\.(?:ID|Name)\b/.test(mount.source)) {
     return 'it has no lasting name: give it one';
@@ -65,6 +65,12 @@ function mountProblem(view: ReadView, mount: Mount, spec: ServiceSpec): string |
   }
   if (isPerNode(spec.mode) && !mount.readOnly) {
     return 'a global service has a copy on each node: run one replica, or remove the label';
+  }
+  const folder = spec.task.container.mounts
+    .map((one) => (one.readOnly ? undefined : sourceOf(one)?.name))
+    .find((name) => name !== undefined && isFolder(name));
+  if (folder !== undefined) {
+    return `its service also writes the bound folder ${folder}, which no mirror takes: keep those files in a volume, or mount them read-only`;
   }
   const waits = labelFlag(
     WAIT_LABEL,

@@ -86,7 +86,7 @@ export class SimDiskFiles implements DiskFiles {
     return this.write([]);
   }
 
-  async keepPapers(): Promise<void> {}
+  async tend(): Promise<void> {}
 
   async content(): Promise<DiskContent> {
     const { own } = this;

@@ -63,8 +63,8 @@ export interface DiskFiles {
   /** Forgets the node's records of the volumes. */
   uninstall(): Promise<void>;
   grow(): Promise<void>;
-  /** Copies changed labels and receipts onto the disk, for the next home. */
-  keepPapers(): Promise<void>;
+  /** Copies changed labels and receipts onto the disk, for the next home. @throws SkeinError if the disk is nearly full */
+  tend(): Promise<void>;
   content(): Promise<DiskContent>;
   measure(conversion: Conversion & { readonly isEnd: boolean }, signal: AbortSignal): Promise<void>;
   putIn(conversion: Conversion, signal: AbortSignal): Promise<void>;

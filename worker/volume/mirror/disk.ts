@@ -260,7 +260,7 @@ export class MirrorDisk {
         await this.takeFileStep(step, view.order);
       }
       if (this.isOpen && !this.dependencies.device.status()?.isHeld) {
-        await this.dependencies.files.keepPapers();
+        await this.dependencies.files.tend();
       }
     });
   }

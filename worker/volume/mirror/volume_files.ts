@@ -32,6 +32,7 @@ import { DRBDSETUP, type Run, runner } from './programs.ts';
 const STEP_MS = 6 * 3_600_000;
 /** A task that has ended releases its volumes within this time. */
 const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
+const LEAST_FREE_SHARE = 0.1;
 const DATA = '_data';
 const PAPERS = 'volume.json';
 /** Files that are on their way, or replaced. No volume has a name with a dot in front. */
@@ -124,9 +125,16 @@ export class VolumeFiles implements DiskFiles {
     await this.run(['resize2fs', this.device]);
   }
 
-  async keepPapers(): Promise<void> {
+  async tend(): Promise<void> {
     for (const volume of (await this.own()).filter(({ name }) => this.folders.has(name))) {
       await this.writePapers(volume, join(this.top, volume.name));
+    }
+    const { bavail, blocks } = await statfs(this.top);
+    if (bavail < blocks * LEAST_FREE_SHARE) {
+      const [name] = this.folders;
+      throw refusal(
+        `the mirrored disk is nearly full: grow it with \`skein volume mirror --size SIZE ${name}\``,
+      );
     }
   }
 
