@@ -30,6 +30,7 @@ import {
   putCopy,
   writerOf,
 } from './records.ts';
+import { isOnMirror } from '../mirrors/records.ts';
 import { homesOf } from './heirs.ts';
 import { nextTasks } from './next_task.ts';
 import { stopUsers } from './release.ts';
@@ -119,7 +120,7 @@ function expectAtHomes(on: HomeWriter, task: Task): readonly ExpectedData[] {
     putCopy(on.tx, name, home);
     const expected = expectedAt(name, home);
     if (expected !== undefined) {
-      data.push(expected);
+      data.push(isOnMirror(on.tx, name, task.nodeId) ? { ...expected, awaitsMirror: true } : expected);
     }
   }
   return data;

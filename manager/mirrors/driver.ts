@@ -112,7 +112,7 @@ class MirrorAttempt {
       );
     await call((conversion, signal) => node.measure({ ...conversion, isEnd }, signal));
     const users = (view: ReadView) =>
-      names.flatMap((name) => usersOn(view, name, nodeId).filter(isInTheWay(name)));
+      names.flatMap((name) => usersOn(view, name, nodeId).filter((task) => isEnd || isInTheWay(task, name)));
     const obstacle = (view: ReadView) => {
       // A stop in the middle of a first import would leave half a database.
       const starting = users(view).find(({ status }) => status.state === 'starting');
@@ -228,9 +228,8 @@ class MirrorAttempt {
 }
 
 /** A task that waits for this very mirror has mounted nothing. */
-function isInTheWay(name: string): (task: Task) => boolean {
-  return (task) =>
-    hasStarted(task) || !(expectedOf(task, name)?.awaitsMirror && task.status.state !== 'ready');
+function isInTheWay(task: Task, name: string): boolean {
+  return hasStarted(task) || task.status.state === 'ready' || !expectedOf(task, name)?.awaitsMirror;
 }
 
 function refusal(reason: string): SkeinError {

@@ -58,6 +58,12 @@ export function isHeld(view: ReadView, record: Mirror, name: string): boolean {
   return record.held.some((one) => one.name === name && one.origin === originAtHome(view, record, name));
 }
 
+/** True if the data of this home is on a mirrored disk. Until the node has opened that, it may show another volume of the name. */
+export function isOnMirror(view: ReadView, name: string, homeId: Id): boolean {
+  const record = mirrorOf(view, name, homeId);
+  return record !== undefined && isHeld(view, record, name);
+}
+
 export function putMirror(tx: WriteTransaction, record: Mirror): void {
   if (!same(tx.get('mirror', record.id), record)) {
     tx.update('mirror', record);

@@ -1,8 +1,6 @@
 // The life of a mirror as people lead it, under writing clients. Each test goes on where the one before ended.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { HAS_TOOLS, KEYS_FILE, REST_TARGET, useBackupBed } from '../cluster/backups/bed.ts';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab } from '../cluster/support/lab.ts';
@@ -12,8 +10,8 @@ import { shell } from './support/kernel.ts';
 const MIB = 2 ** 20;
 const MOUNT = 'type=volume,src=shop_data,dst=/data';
 
-describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
-  const scene = new MirrorScene(useCluster({ managers: 3 }));
+describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_MS }, () => {
+  const scene = new MirrorScene(useBackupBed(() => useCluster({ managers: 3 })));
   const skein = (line: string, host: Host = 'h1') => scene.skein(host, line);
   const thirdOf = ({ Home, Mirror }: MirrorJson) =>
     scene.cluster.hosts.find((host) => host !== Home && host !== Mirror) ?? Home;
@@ -99,12 +97,9 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
     await scene.atRest();
   });
 
-  test('a restored volume returns to its disk, and a failover then has the restored rows', async () => {
+  test('a restored volume returns to its disk, and a failover takes that and no empty twin', async () => {
     const { Home } = await scene.atRest();
-    const keys = `${mkdtempSync(`${tmpdir()}/skein-mirror-`)}/keys.env`;
-    onTestFinished(() => rmSync(dirname(keys), { recursive: true }));
-    writeFileSync(keys, 'RESTIC_PASSWORD=a-long-test-password\nSKEIN_PASSPHRASE=a-long-test-passphrase\n');
-    await skein(`backup set --keys-file ${keys} /var/lib/skein/test-backups`);
+    await skein(`backup set --keys-file ${KEYS_FILE} ${REST_TARGET}`);
     await skein('backup now');
     await scene.acknowledged();
     await skein('service scale shop_db=0');
@@ -119,6 +114,7 @@ describe.runIf(canMirror)('the life of a mirror', { timeout: STEP_MS }, () => {
     expect(await shell(Home, 'ls /var/lib/skein/volumes/shop_data.before-*/_data/db')).toContain(
       'PG_VERSION',
     );
+    await skein(`volume create --node ${Mirror} shop_data`);
     await lab.kill(Home);
     await scene.acknowledged(Home);
     await lab.boot(Home);

@@ -23,7 +23,7 @@ export interface ExpectedData {
    * `any`: the generation begins with this task, on whatever the node has or on a new volume, unless it has begun already.
    */
   readonly accepts: 'marked' | 'unmarked' | 'any';
-  /** With `any`: the task makes no new volume, because the leader is about to make it on the disk of a mirror. */
+  /** The volume is on the disk of a mirror, or about to be made there. No other volume of that name counts. */
   readonly awaitsMirror?: true;
 }
 

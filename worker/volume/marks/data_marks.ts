@@ -183,7 +183,7 @@ export class DataMarks implements Startable {
   private async firstUnmirrored(data: readonly ExpectedData[]): Promise<string | undefined> {
     for (const { name } of data.filter(({ awaitsMirror }) => awaitsMirror)) {
       if ((await this.dependencies.storage.look(name)).place !== MIRRORED_PLACE) {
-        return `waits until the mirror of volume ${name} is made: see \`skein doctor\` if that lasts`;
+        return `waits until the mirror of volume ${name} is ready: see \`skein doctor\` if that lasts`;
       }
     }
     return undefined;
