@@ -1,6 +1,6 @@
 // skein volume ls --cluster: a line for each copy of a volume or bound folder, the home first.
 import type { MirrorFactsJson } from '../../shared/api/mirrors.ts';
-import { copyShare } from '../../shared/model/volumes/mirror.ts';
+import { copyShare } from '../../shared/api/mirror_size.ts';
 import type { DataCopy, DataList } from '../client/cluster_data.ts';
 import type { Context } from '../context.ts';
 import { printable } from '../format/cells.ts';

@@ -1,6 +1,6 @@
 // skein volume mirror: asks the leader to make, grow, move or end the mirror of a volume, and follows the operation.
 import type { MirrorAnswerJson } from '../../shared/api/mirrors.ts';
-import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../shared/model/volumes/mirror_size.ts';
+import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../shared/api/mirror_size.ts';
 import { defineCommand } from '../command.ts';
 import { confirm } from '../confirm.ts';
 import type { Context, Output } from '../context.ts';

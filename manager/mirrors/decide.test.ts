@@ -1,7 +1,7 @@
 // What the leader decides about a mirror, as tables of records and reports.
 import { describe, expect, it } from 'vitest';
 import type { Mirror } from '../../shared/model/volumes/mirror.ts';
-import { linkIdOf } from '../../shared/model/volumes/mirror_link.ts';
+import { linkIdOf } from '../../shared/mirror_link.ts';
 import type { DiskReport } from '../../shared/protocol/mirrors.ts';
 import { diskReport, LINK_KEY, mirrorRecord } from '../../test/support/mirrored_disks.ts';
 import { type Decision, decide, PROMOTE_AFTER_MS, REPLACE_AFTER_MS } from './decide.ts';

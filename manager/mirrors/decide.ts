@@ -1,7 +1,7 @@
 // Decides the next step of a mirror from the reports of its two nodes. All of its safety is here and in the node's
 // `next_step.ts`, and none of it rests on a clock: the times only keep the leader from acting too soon. Pure.
 import type { Mirror } from '../../shared/model/volumes/mirror.ts';
-import { linkIdOf } from '../../shared/model/volumes/mirror_link.ts';
+import { linkIdOf } from '../../shared/mirror_link.ts';
 import type { DiskReport } from '../../shared/protocol/mirrors.ts';
 
 /** A crash recovery and a copy cost more than a short silence. */

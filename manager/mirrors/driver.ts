@@ -1,5 +1,6 @@
 // Drives the operation that changes a mirror. The keeper makes and links the disks. This stops the services, has the home
 // copy their volumes onto its disk or off it, and follows the copy to the second node.
+import { copyShare } from '../../shared/api/mirror_size.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import type { Clock } from '../../shared/clock.ts';
@@ -7,7 +8,7 @@ import { SkeinError } from '../../shared/errors.ts';
 import { binarySize } from '../../shared/formats/units.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { copyShare, type Mirror, type MirrorWork } from '../../shared/model/volumes/mirror.ts';
+import type { Mirror, MirrorWork } from '../../shared/model/volumes/mirror.ts';
 import type { Conversion, DiskReport, MirrorSteps } from '../../shared/protocol/mirrors.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { cargoOf, stopProblem } from '../data_moves/plan/move_plan.ts';

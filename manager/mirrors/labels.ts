@@ -2,7 +2,7 @@
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { MIRROR_LABEL } from '../../shared/model/volumes/mirror.ts';
-import { parseMirrorSize } from '../../shared/model/volumes/mirror_size.ts';
+import { sizeByLabel } from '../../shared/api/mirror_size.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { type Cargo, cargoOf } from '../data_moves/plan/move_plan.ts';
 import { bindingCopies, writerOf } from '../homes/records.ts';
@@ -27,9 +27,7 @@ export function wantsMirror(task: Task): boolean {
 export function labelledBytes({ names, tasks }: Cargo): number {
   const uses = tasks.flatMap(dataUses);
   const sizesOf = (name: string) =>
-    uses
-      .filter((use) => use.name === name)
-      .map(({ labels }) => parseMirrorSize(labels[MIRROR_LABEL] ?? '') ?? 0);
+    uses.filter((use) => use.name === name).map(({ labels }) => sizeByLabel(labels));
   return names.reduce((sum, name) => sum + Math.max(0, ...sizesOf(name)), 0);
 }
 

@@ -8,7 +8,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
 import { replicaName, waitsBegunBy } from '../advice/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
-import { mirrorTurns, turnWords } from './mirrors.ts';
+import { mirrorTurns, turnWords } from '../advice/mirror_news.ts';
 import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 
 export type Happening = Omit<Moment, 'Serial' | 'Time'>;

@@ -20,7 +20,7 @@ import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../advice/waiters.ts';
 import type { ReadView } from '../store/api.ts';
 import { backupsOfService, leftOutOfService } from '../backup/status/backups.ts';
-import { mirrorsOfService } from './mirrors.ts';
+import { mirrorsOfService } from '../advice/mirror_news.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */

@@ -4,7 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { tasksOfTurnedNode } from '../advice/waiters.ts';
 import type { Commit, Store, TableName } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
-import { servicesOfMirror } from './mirrors.ts';
+import { servicesOfMirror } from '../advice/mirror_news.ts';
 
 const SHOWN = ['node', 'network', 'service', 'task'] as const;
 export type ShownTable = (typeof SHOWN)[number];

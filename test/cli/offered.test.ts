@@ -168,7 +168,6 @@ const VALUES: Readonly<Record<string, string>> = {
   'update-order': 'stop-first',
   acme: 'false',
   address: '127.0.0.1',
-  size: '1g',
   'volume-driver': 'local',
   'volumes-from': 'c1',
   attach: 'stdout',
@@ -233,6 +232,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 
 /** Lines that fit no rule. */
 const LINES: Readonly<Record<string, readonly string[]>> = {
+  'volume mirror --size': ['--size=1g', 'v2'],
   'build --platform': ['--platform=linux', '-'],
   'builder build --platform': ['--platform=linux', '-'],
   'image build --platform': ['--platform=linux', '-'],

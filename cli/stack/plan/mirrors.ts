@@ -1,7 +1,6 @@
 // Says what the label of a mirror does in a deploy: it makes, grows or ends one. Pure.
 import { binarySize } from '../../../shared/formats/units.ts';
-import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
-import { parseMirrorSize } from '../../../shared/model/volumes/mirror_size.ts';
+import { sizeByLabel } from '../../../shared/api/mirror_size.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount } from '../../client/types.ts';
 import { volumeLabels } from '../model.ts';
@@ -16,7 +15,7 @@ export interface LabelledData {
 }
 
 export function labelledBytes(mounts: readonly Mount[]): number {
-  return Math.max(0, ...mounts.map((mount) => parseMirrorSize(volumeLabels(mount)[MIRROR_LABEL] ?? '') ?? 0));
+  return Math.max(0, ...mounts.map((mount) => sizeByLabel(volumeLabels(mount))));
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { MirrorSteps } from '../../../shared/protocol/mirrors.ts';
-import { MIRROR_STEPS_PATH, mirrorSteps, readOrders } from '../../../shared/wire/methods/mirror_steps.ts';
+import { mirrorSteps, readOrders } from '../../../shared/wire/methods/mirror_steps.ts';
 import { badVolume } from '../../../worker/volume/errors.ts';
 import { VOLUME_NAME } from '../../../worker/volume/volume_records.ts';
 import { isFromManager } from '../client_name.ts';
@@ -15,7 +15,7 @@ export interface MirrorStepBackend {
 }
 
 export function mirrorStepRoutes(app: FastifyInstance, backend: MirrorStepBackend): void {
-  app.post(MIRROR_STEPS_PATH, async (request, reply) => {
+  app.post('/skein/mirrors/steps', async (request, reply) => {
     if (!isFromManager(request.raw)) {
       throw new SkeinError(
         'denied',

@@ -1,7 +1,7 @@
 // The calls that make, change, end and list mirrors, and that promote a copy by hand. `manager/mirrors` does the work.
 import { SkeinError } from '../../../shared/errors.ts';
 import { MIRROR_LABEL, type Mirror } from '../../../shared/model/volumes/mirror.ts';
-import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/model/volumes/mirror_size.ts';
+import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/api/mirror_size.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
 import type {
   ListedMirror,

@@ -3,7 +3,7 @@ import type { Mount } from '../../../shared/model/container.ts';
 import { isPerNode } from '../../../shared/model/job.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
-import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/model/volumes/mirror_size.ts';
+import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/api/mirror_size.ts';
 import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
 import { labelFlag, sourceOf } from '../../../shared/task_data.ts';

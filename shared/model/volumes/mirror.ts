@@ -83,8 +83,3 @@ export interface MirrorWork {
 export function isLinked({ state }: Pick<Mirror, 'state'>): boolean {
   return state === 'copying' || state === 'current';
 }
-
-/** How far a copy has come, in whole percent. */
-export function copyShare(sizeBytes: number, leftBytes: number): number {
-  return Math.max(0, Math.floor(100 * (1 - leftBytes / sizeBytes)));
-}

@@ -5,7 +5,7 @@ import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { same } from '../../../shared/model/same.ts';
-import { linkIdOf } from '../../../shared/model/volumes/mirror_link.ts';
+import { linkIdOf } from '../../../shared/mirror_link.ts';
 import type { Conversion, DiskOrder, DiskReport, DiskStatus } from '../../../shared/protocol/mirrors.ts';
 import type { DiskDevice, DiskFiles, Kept } from './api.ts';
 import {

@@ -1,7 +1,7 @@
 // What a node does next for its order, as tables.
 import { describe, expect, it } from 'vitest';
 import { MIB } from '../../../shared/model/volumes/mirror.ts';
-import { linkIdOf } from '../../../shared/model/volumes/mirror_link.ts';
+import { linkIdOf } from '../../../shared/mirror_link.ts';
 import type { DiskOrder, DiskStatus } from '../../../shared/protocol/mirrors.ts';
 import { diskOrder, diskStatus, keptDisk, LINK_KEY } from '../../../test/support/mirrored_disks.ts';
 import type { Kept } from './api.ts';

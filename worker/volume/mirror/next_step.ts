@@ -1,6 +1,6 @@
 // Decides what a node does next to follow its order for a disk. Writes are acknowledged without the peer only under the order
 // `alone`, and only by the home. Pure.
-import { linkIdOf } from '../../../shared/model/volumes/mirror_link.ts';
+import { linkIdOf } from '../../../shared/mirror_link.ts';
 import type { DiskOrder, DiskStatus } from '../../../shared/protocol/mirrors.ts';
 import type { Kept } from './api.ts';
 
