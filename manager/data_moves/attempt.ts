@@ -3,6 +3,7 @@ import { phaseText } from '../../shared/api/move_text.ts';
 import { poll } from '../../shared/async/poll.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import { isContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import {
@@ -94,6 +95,7 @@ export class MoveAttempt {
       // A new leader may find the group stopped. It runs again while the mirror is awaited.
       return problem !== undefined && holdsTasks(this.move) ? raise(interrupted(problem)) : problem;
     });
+    await this.until(RELEASE_WAIT_MS, (view) => userProblem({ view, places }, recordIn(view), isContainerId));
     await this.stopGroup();
     await this.until(RELEASE_WAIT_MS, (view) => userProblem({ view, places }, recordIn(view)));
     await this.attempt.write((operation, tx) => {

@@ -1,4 +1,5 @@
 // The last step of a move whose volumes have a mirror on the target. Nothing is copied: the two nodes exchange their roles.
+import { shortId } from '../../shared/formats/units.ts';
 import type { MoveRoute } from '../../shared/model/volumes/data_move.ts';
 import type { Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { HomeWriter } from '../homes/marks.ts';
@@ -13,14 +14,18 @@ export function swapProblem(view: ReadView, record: Mirror, { to }: MoveRoute): 
   return isCurrent ? handOverProblem(view, record) : `the mirror on ${to.hostname} is not current`;
 }
 
-/** The home would kill a container that still has the volumes. */
-export function userProblem({ places }: HomeSources, record: Mirror): string | undefined {
+/** The home would kill a container that still has the volumes. @param counts which of them are in the way */
+export function userProblem(
+  { places }: HomeSources,
+  record: Mirror,
+  counts: (user: string) => boolean = () => true,
+): string | undefined {
   const report = reportOf(places.mirrors, record, record.home);
-  const [user] = report?.users ?? [];
+  const user = report?.users.find(counts);
   if (report === undefined) {
     return `${record.home.hostname} does not answer`;
   }
-  return user && `container ${user.slice(0, 12)} uses the volume: stop it first`;
+  return user && `container ${shortId(user)} uses the volume: stop it first`;
 }
 
 /** The link stays. DRBD lets the new home write only when the old one has let go. */

@@ -20,7 +20,7 @@ export function handOverProblem(view: ReadView, record: Mirror): string | undefi
   const cargo = cargoOf(view, names, home.nodeId);
   const given = cargo.names.find((name) => !isHome(view, name, home.nodeId) && names.includes(name));
   if (given !== undefined) {
-    return `${home.hostname} is not the home of ${dataText(given)}: see \`skein volume ls --cluster\``;
+    return `${home.hostname} is not the home of ${dataText(given)}. If nobody needs that copy, run \`skein volume rm --node ${shellWord(home.hostname)} ${shellWord(given)}\`, or for a lost node \`skein volume mirror --off --force ${shellWord(given)}\``;
   }
   const beside = cargo.names.find((name) => !isHeld(view, record, name));
   if (beside !== undefined) {

@@ -4,7 +4,7 @@ import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isDraining } from '../../shared/model/move.ts';
-import { dataClaim, hasEnded } from '../../shared/model/operation.ts';
+import { dataClaim, hasEnded, type Operation } from '../../shared/model/operation.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { Random } from '../../shared/random.ts';
@@ -24,7 +24,7 @@ import { mirrorOf, putMirror, reportOf } from './records.ts';
 
 /** Each try may stop the services. A change of one of them ends the rest early. */
 const REST_AFTER_FAILURE_MS = 600_000;
-const REST_AFTER_REFUSAL_MS = 60_000;
+const SHORT_REST_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
 const AUTHOR = 'skein';
 
@@ -171,7 +171,7 @@ function beginSwap({ tx, random }: Pick<MirrorWriter, 'tx' | 'random'>, record: 
   }
 }
 
-/** Not beside another operation on the data, and not soon after one of its own has failed. */
+/** Not beside another operation on the data, and not soon after one of its own. */
 function mayBegin(tx: WriteTransaction, names: readonly string[]): boolean {
   const claims = names.map(dataClaim);
   const operations = operationsIn(tx).filter((one) => one.claims.some((claim) => claims.includes(claim)));
@@ -182,12 +182,17 @@ function mayBegin(tx: WriteTransaction, names: readonly string[]): boolean {
   const hasChanged = names
     .flatMap((name) => tx.servicesByData(name))
     .some(({ meta }) => meta.updatedAt > last.meta.updatedAt);
-  const hasFailed = last.state !== 'done' && (last.author === AUTHOR || last.kind === 'mirror');
-  const isRefused =
+  return hasChanged || tx.now >= last.meta.updatedAt + restAfter(last);
+}
+
+function restAfter(last: Operation): number {
+  if (last.author !== AUTHOR && (last.kind !== 'mirror' || last.state === 'done')) {
+    return 0;
+  }
+  const hasStoppedNothing =
     last.state === 'failed' &&
     last.kind === 'mirror' &&
     last.mirror.phase === 'preparing' &&
     last.failures === 0;
-  const restMs = isRefused ? REST_AFTER_REFUSAL_MS : REST_AFTER_FAILURE_MS;
-  return !hasFailed || hasChanged || tx.now >= last.meta.updatedAt + restMs;
+  return last.state === 'done' || hasStoppedNothing ? SHORT_REST_MS : REST_AFTER_FAILURE_MS;
 }

@@ -3,6 +3,7 @@ import { inSlices } from '../../../shared/async/slices.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { type Copy, dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import {
   type DataHome,
@@ -24,6 +25,8 @@ import { absenceOf, inventory, replicasOf } from '../../advice/inventory.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
 import { outlook } from '../../advice/outlook.ts';
 import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
+import { isNodeAway } from '../../homes/absent_nodes.ts';
+import { isOnMirror } from '../../mirrors/records.ts';
 import { releaseHome } from '../../homes/release.ts';
 import { mirrorOn } from '../../homes/spares.ts';
 import { awaitedHomes, replicaName } from '../../advice/waiters.ts';
@@ -121,6 +124,11 @@ function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly C
       );
     }
     const copy = chooseCopy(view, name, node);
+    if (copy.state === 'home' && isOnMirror(view, name, copy.nodeId) && !isNodeAway(view, copy.nodeId)) {
+      throw precondition(
+        `volume ${name} has a mirror: first remove its label ${MIRROR_LABEL}, or run \`skein volume mirror --off ${name}\``,
+      );
+    }
     return { name, copy, tasks: dependants(view, name, copy) };
   });
 }

@@ -28,7 +28,8 @@ export async function openDisks(
   const stored = found.filter((one) => one !== undefined);
   const serials = new Map(stored.map(({ kept, serial }) => [kept.id, serial]));
   const allFiles = new Map<Id, VolumeFiles>();
-  const disks = new MirrorDisks(
+  const openFiles = () => new Map([...allFiles].filter(([id]) => disks.openIds().includes(id)));
+  const disks: MirrorDisks = new MirrorDisks(
     {
       clock,
       log,
@@ -38,7 +39,10 @@ export async function openDisks(
         const directory = join(top, id);
         const serial = serials.get(id) ?? 0;
         serials.delete(id);
-        const files = new VolumeFiles(dependencies, { id, directory, device: devicePath(number) });
+        const files = new VolumeFiles(
+          { ...dependencies, openFiles: () => [...openFiles().values()] },
+          { id, directory, device: devicePath(number) },
+        );
         allFiles.set(id, files);
         const claim = join(claims, String(number));
         return { files, device: new DrbdDevice({ clock }, { directory, claim, kept, serial }) };
@@ -46,5 +50,5 @@ export async function openDisks(
     },
     stored.map(({ kept }) => kept),
   );
-  return { disks, openFiles: () => new Map([...allFiles].filter(([id]) => disks.openIds().includes(id))) };
+  return { disks, openFiles };
 }

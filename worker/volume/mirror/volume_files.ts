@@ -46,8 +46,10 @@ export interface VolumeFilesDependencies {
   readonly killUsers: (paths: readonly string[]) => Promise<void>;
 }
 
+type Dependencies = VolumeFilesDependencies & { readonly openFiles: () => readonly VolumeFiles[] };
+
 export class VolumeFiles implements DiskFiles {
-  private readonly dependencies: VolumeFilesDependencies;
+  private readonly dependencies: Dependencies;
   private readonly run: Run;
   private readonly id: Id;
   private readonly device: string;
@@ -58,7 +60,7 @@ export class VolumeFiles implements DiskFiles {
   private readonly leaving = new Set<string>();
 
   constructor(
-    dependencies: VolumeFilesDependencies,
+    dependencies: Dependencies,
     options: { readonly id: Id; readonly device: string; readonly directory: string },
   ) {
     this.dependencies = dependencies;
@@ -336,7 +338,7 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
-  /** A volume that the node has under this name is set aside, as in a move. */
+  /** A volume that the node has under this name is set aside as a plain one, also from another mirror. */
   private async installOne(name: string): Promise<void> {
     const { volumes, random } = this.dependencies;
     const id = newId(random) + NEVER_RESUMED;
@@ -352,6 +354,9 @@ export class VolumeFiles implements DiskFiles {
       });
       await copyIfThere(join(this.top, name, RECEIPT_FILE), join(dirname(mountpoint), RECEIPT_FILE));
       await volumes.install(id, name);
+      for (const other of this.dependencies.openFiles().filter((files) => files !== this)) {
+        await other.removeFolder(name);
+      }
     } finally {
       await removeTree(volumes.stagingPath(id));
     }
