@@ -1,22 +1,29 @@
-// Begins the operation that makes, grows, moves or ends a mirror, or says why it cannot begin.
+// Begins the operation that makes, grows, swaps or ends a mirror, or says why it cannot begin.
 import { binarySize } from '../../shared/formats/units.ts';
 import { newId } from '../../shared/ids.ts';
+import type { Id } from '../../shared/model/meta.ts';
 import { dataClaim } from '../../shared/model/operation.ts';
 import { MAX_MIRRORS, type Mirror, type MirrorWork } from '../../shared/model/volumes/mirror.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import { shellWord } from '../../shared/text.ts';
-import { type Cargo, cargoOf } from '../data_moves/plan/move_plan.ts';
+import { type Cargo, cargoOf, stopProblem } from '../data_moves/plan/move_plan.ts';
+import { beginMove } from '../data_moves/plan/move_steps.ts';
 import { copyOn } from '../homes/records.ts';
 import type { HomeSources, Site } from '../homes/whereabouts.ts';
+import { activeMoveOf } from '../operations/move_records.ts';
 import { beginOperation } from '../operations/records.ts';
 import type { ReadView } from '../store/api.ts';
 import { serves } from './decide.ts';
 import { chooseMirrorNode, clusterProblem, diskProblem, mirrorNodeProblem } from './fitness.ts';
+import { handOverProblem } from './hand_over.ts';
 import type { MirrorWriter } from './next_record.ts';
 import { endsOf, type MirrorOperation, mirrorOf, openChangeOf, putMirror, reportOf } from './records.ts';
 
 /** As for a move. */
 const MAX_VOLUMES = 50;
+
+/** Of the operations that nobody has typed. */
+export const AUTHOR = 'skein';
 
 export interface Wish {
   readonly name: string;
@@ -81,6 +88,31 @@ export function beginEnd(on: MirrorWriter, record: Mirror, author: string): Mirr
     busyProblem({ view: on.tx, places: on.places }, record) ??
     begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author)
   );
+}
+
+/** For a drain that begins. It then waits for these moves, and does not stop their services for good. */
+export function beginSwaps(on: Pick<MirrorWriter, 'tx' | 'random'>, nodeId: Id): void {
+  for (const record of [...on.tx.all('mirror')].filter(({ home }) => home.nodeId === nodeId)) {
+    if (record.names.every((name) => activeMoveOf(on.tx, name) === undefined)) {
+      beginSwap(on, record);
+    }
+  }
+}
+
+export function beginSwap({ tx, random }: Pick<MirrorWriter, 'tx' | 'random'>, record: Mirror): void {
+  const { names, home, mirror, state } = record;
+  if (
+    state === 'current' &&
+    mirror &&
+    !(handOverProblem(tx, record) ?? stopProblem(tx, names, home.nodeId))
+  ) {
+    beginMove(
+      tx,
+      newId(random),
+      { names: cargoOf(tx, names, home.nodeId).names, from: home, to: mirror },
+      AUTHOR,
+    );
+  }
 }
 
 function begin(

@@ -1,6 +1,5 @@
 // Begins the operations that nobody types: a label makes, grows and ends a mirror, a restored volume returns to its disk, and
 // the home of a mirror leaves a drained node.
-import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { isDraining } from '../../shared/model/move.ts';
@@ -8,16 +7,13 @@ import { dataClaim, hasEnded, type Operation } from '../../shared/model/operatio
 import type { Service } from '../../shared/model/service.ts';
 import type { Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { Random } from '../../shared/random.ts';
-import { cargoOf, stopProblem } from '../data_moves/plan/move_plan.ts';
-import { beginMove } from '../data_moves/plan/move_steps.ts';
+import { cargoOf } from '../data_moves/plan/move_plan.ts';
 import { bindingCopies } from '../homes/records.ts';
-import { activeMoveOf } from '../operations/move_records.ts';
 import { operationsIn } from '../operations/records.ts';
 import type { ReadView, StoreChange, WriteTransaction } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { beginEnd, beginMirror } from './begin.ts';
-import { handOverProblem } from './hand_over.ts';
+import { AUTHOR, beginEnd, beginMirror, beginSwap } from './begin.ts';
 import { hasMirrorLabel, labelledBytes, labelledGroups } from './labels.ts';
 import type { MirrorWriter } from './next_record.ts';
 import { mirrorOf, putMirror, reportOf } from './records.ts';
@@ -26,7 +22,6 @@ import { mirrorOf, putMirror, reportOf } from './records.ts';
 const REST_AFTER_FAILURE_MS = 600_000;
 const SHORT_REST_MS = 30_000;
 const LOOK_AGAIN_MS = 2_000;
-const AUTHOR = 'skein';
 
 export interface MirrorWishesDependencies extends DueLoopDependencies {
   readonly random: Random;
@@ -143,31 +138,6 @@ function followRecord(on: MirrorWriter, record: Mirror): void {
     }
   } else if ((isDraining(node) || node?.spec.availability === 'drain') && mayBegin(tx, names)) {
     beginSwap(on, record);
-  }
-}
-
-/** For a drain that begins. It then waits for these moves, and does not stop their services for good. */
-export function beginSwaps(on: Pick<MirrorWriter, 'tx' | 'random'>, nodeId: Id): void {
-  for (const record of [...on.tx.all('mirror')].filter(({ home }) => home.nodeId === nodeId)) {
-    if (record.names.every((name) => activeMoveOf(on.tx, name) === undefined)) {
-      beginSwap(on, record);
-    }
-  }
-}
-
-function beginSwap({ tx, random }: Pick<MirrorWriter, 'tx' | 'random'>, record: Mirror): void {
-  const { names, home, mirror, state } = record;
-  if (
-    state === 'current' &&
-    mirror &&
-    !(handOverProblem(tx, record) ?? stopProblem(tx, names, home.nodeId))
-  ) {
-    beginMove(
-      tx,
-      newId(random),
-      { names: cargoOf(tx, names, home.nodeId).names, from: home, to: mirror },
-      AUTHOR,
-    );
   }
 }
 

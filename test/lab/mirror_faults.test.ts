@@ -28,7 +28,7 @@ describe.runIf(canMirror)(`a mirrored database, seed ${SKEIN_SEEDS}`, { timeout:
   beforeAll(() => scene.open(), STEP_MS);
   afterAll(async () => {
     await scene.writers.stop();
-    console.info(`${scene.writers.acknowledged.length} rows were acknowledged`);
+    process.stdout.write(`${scene.writers.acknowledged.length} rows were acknowledged\n`);
   });
 
   test.for(history.map((fault, index) => [index + 1, fault] as const))('%i: %s', async ([, fault]) => {
