@@ -55,7 +55,7 @@ export const SHARED_FLAGS = {
   'health-timeout': duration('Maximum time to allow one check to run (ms|s|m|h)'),
   hostname: text('Container hostname'),
   init: toggle('Use an init inside each service container to forward signals and reap processes'),
-  isolation: text('Service container isolation mode (no effect on Linux)'),
+  isolation: text('Service container isolation mode (Linux has only "default")'),
   'limit-cpu': cpus('Limit CPUs'),
   'limit-memory': bytes('Limit Memory'),
   'limit-pids': unsigned('Limit maximum number of processes (default 0 = unlimited)'),

@@ -21,6 +21,7 @@ const limits = (nanoCpus: number): ServiceSpec =>
 const REFUSED: readonly (readonly [string, ServiceSpec])[] = [
   ['ContainerSpec: image reference must be provided', inContainer({ image: '' })],
   ['ContainerSpec: "No/Such" is not a valid repository/tag', inContainer({ image: 'No/Such' })],
+  ['ContainerSpec: isolation "hyperv" is not available on Linux', inContainer({ isolation: 'hyperv' })],
   [
     'ContainerSpec: invalid template in environment variable H: there is no .Node.hostname. Known are .Service.ID',
     inContainer({ env: ['A=1', 'H={{.Node.hostname}}'] }),

@@ -95,6 +95,13 @@ function inContainer<Part>(
 const CHECKS: readonly ServiceCheck[] = [
   inContainer(({ image }) => [image], imageProblem),
   inContainer(labelSetsOf, labelsProblem),
+  inContainer(
+    ({ isolation = 'default' }) => [isolation],
+    (isolation) =>
+      isolation.toLowerCase() === 'default'
+        ? undefined
+        : `isolation ${JSON.stringify(isolation)} is not available on Linux: use --isolation default`,
+  ),
   checkParts(
     ({ task }) => {
       const ownNetwork = !task.networks.some(({ target }) => target === 'host');
