@@ -5,7 +5,7 @@
 # Ends by itself and cleans up, also when it fails.
 #   test/run.sh               all
 #   test/run.sh quick         the static checks, the unit tests that need no root and are not heavy, and 6 simulated histories
-#   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (about 90 minutes more)
+#   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (several hours more)
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -144,7 +144,8 @@ else
   await_simulator
   if [ "$form" = long ]; then
     SKEIN_LONG_TESTS=1 suite fuzz 300 --config vitest.config.ts test/fuzz/fuzz.test.ts
-    SKEIN_LONG_TESTS=1 suite force 9600 --config test/cluster.config.ts
+    # A third of these files took 100 minutes on two busy processors. The limit only ends a run that hangs.
+    SKEIN_LONG_TESTS=1 suite force 28800 --config test/cluster.config.ts
   fi
 fi
 
