@@ -198,7 +198,7 @@ boot_process() { # HOST NUMBER BASE WORDS
   (
     cd /
     # shellcheck disable=SC2086
-    exec setsid sh -c "$FIRST" sh taskset -c $((number % $(nproc))) nsenter --net="/run/netns/$SWITCH" "$UML_KERNEL" "uml_dir=$RUN/$host/" umid=machine "mem=${MEMORY_MIB}M" \
+    exec setsid sh -c "$FIRST" sh taskset -c $(((number + $(cut -d. -f2 <<<"$SUBNET")) % $(nproc))) nsenter --net="/run/netns/$SWITCH" "$UML_KERNEL" "uml_dir=$RUN/$host/" umid=machine "mem=${MEMORY_MIB}M" \
       "ubda=$RUN/$host/root.cow,$base/root.img" "ubdb=$STATE/$host/data.img" "ubdcr=$STATE/product.img" \
       root=/dev/ubda rw init=/sbin/init con=null con0=null,fd:1 ssl=null $words \
       "vec0:transport=tap,gro=1,ifname=$host,mac=$(mac_of 00 "$number")" \
