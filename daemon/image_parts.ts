@@ -11,9 +11,9 @@ import { LocalImageStore } from '../worker/image/local_store.ts';
 import { proxySettings } from '../worker/image/registry/proxy.ts';
 import { trustOptions } from '../worker/image/registry/trust.ts';
 import { UnpackThread } from '../worker/image/layers/unpack_thread.ts';
-import { EventBus } from '../worker/events/event_bus.ts';
+import type { EventBus } from '../worker/events/event_bus.ts';
 import type { DaemonOptions } from './flags/options.ts';
-import { SwarmNode } from './node/swarm_node.ts';
+import type { SwarmNode } from './node/swarm_node.ts';
 
 /** Docker Hub's API and search. Only these lines name them. Everything else, tests too, is told where Docker Hub is. */
 const DOCKER_HUB_API = 'registry-1.docker.io';

@@ -6,7 +6,7 @@ import type { CurrentIdentity } from '../shared/identity/identity.ts';
 import type { Logger } from '../shared/log.ts';
 import { DirectChannels } from '../shared/rpc/channels/direct_channel.ts';
 import { caMethods } from '../shared/wire/methods/ca.ts';
-import { EventBus } from '../worker/events/event_bus.ts';
+import type { EventBus } from '../worker/events/event_bus.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import { AccessBook } from './access/access_book.ts';
 import { copyClusterEvents } from './node/cluster_events.ts';

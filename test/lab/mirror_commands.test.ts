@@ -167,7 +167,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     for (const host of scene.cluster.hosts.slice(1)) {
       await skein(`swarm join --token ${token} ${addressOf('h1')}:2377`, host);
     }
-    await scene.until('the disks are found', 'h1', ({ IsServing }) => IsServing);
+    await scene.until('the disks are found', 'h1', ({ State }) => State === 'current');
     await scene.deploy('128m');
     await scene.atRest();
   });

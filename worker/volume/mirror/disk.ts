@@ -202,11 +202,16 @@ export class MirrorDisk {
     if (offered === undefined || offered === this.order) {
       return;
     }
+    const hadVolumes = !this.kept.needsInstall;
     await this.save({
       ...placeOf(offered),
       ...(offered.role !== 'home' && { needsInstall: true, isFormatted: true }),
       ...(offered.role === 'home' && this.kept.sizeBytes > 0 && { copy: offered.copy }),
     });
+    if (hadVolumes && this.kept.needsInstall && this.files === 'closed') {
+      // A home that had halted still has the records of the volumes.
+      this.files = 'unknown';
+    }
     this.order = offered;
   }
 
