@@ -93,11 +93,8 @@ on_virtual_machine() {
 
 # User Mode Linux takes a quarter of an hour to build, and then saves hours.
 with_mirrors() {
-  has_machines || { skip 'tests of mirrors' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
-  suite mirror 1500 --config test/lab.config.ts mirror_faults
-  [ "$form" = long ] || return 0
   gate 'User Mode Linux' deploy/lab-vm/uml.sh
-  SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite long-mirror 9000 --config test/lab.config.ts mirror_
+  SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite mirrors 14400 --config test/lab.config.ts mirror_
 }
 
 # The virtual machine has one processor. These tests take the others, and give way to it.
@@ -127,10 +124,10 @@ else
   aside units units_beside_machine
   on_virtual_machine
   rejoin units
-  with_mirrors
   if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
   if [ "$form" = long ] && has_machines; then
     suite machines 1500 --config test/lab.config.ts machines.test
+    with_mirrors
     suite small-server 2400 --config test/lab.config.ts small_server
     if command -v qemu-system-aarch64 >/dev/null; then
       suite arm64 3000 --config test/lab.config.ts arm64

@@ -1,5 +1,5 @@
 // PostgreSQL on a mirror, under writing clients, through seeded faults. No acknowledged row may be lost, and no person helps.
-// The usual run has two faults. SKEIN_LONG_TESTS=1 has 100, SKEIN_STEPS another number, and SKEIN_SEEDS another seed.
+// By itself it has two faults. SKEIN_LONG_TESTS=1 has 100, SKEIN_STEPS another number, and SKEIN_SEEDS another seed.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { randomInt, seededRandom } from '../../shared/random.ts';
