@@ -208,7 +208,9 @@ export class DataMarks implements Startable {
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
     const trouble = troubleOf(expected, sight, isEmpty);
     if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
-      this.noteTrouble(name, trouble);
+      // A mirrored disk that is closed has lost nothing. The leader knows better than this node when it opens.
+      const isClosed = sight.place === undefined && sight.note?.place === MIRRORED_PLACE;
+      this.noteTrouble(name, isClosed ? undefined : trouble);
     }
     return { sight, trouble };
   }
