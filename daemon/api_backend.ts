@@ -45,7 +45,6 @@ export async function createApiBackend(
     containers,
     taskContainers,
     volumeMoves: parts.volumeMoves,
-    mirrorSteps: () => parts.mirrors.steps(),
     events: parts.events,
     execs: parts.runtime.execs,
     builder: parts.builder,

@@ -33,8 +33,7 @@ export async function copiesNamed(api: Client, name: string): Promise<readonly D
   try {
     const { Copies } = await api.get<DataList>('/skein/volumes');
     return Copies.filter(
-      ({ Name, Type, State, NodeState }) =>
-        Name === name && Type === 'volume' && State !== 'mirror' && NodeState !== 'removed',
+      ({ Name, Type, NodeState }) => Name === name && Type === 'volume' && NodeState !== 'removed',
     );
   } catch (error) {
     if (error instanceof ApiError) {

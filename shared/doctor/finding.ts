@@ -19,7 +19,6 @@ export type Check =
   | 'kernel'
   | 'managers'
   | 'memory'
-  | 'mirrors'
   | 'nodes'
   | 'ports'
   | 'services'

@@ -32,7 +32,6 @@ import { composeKeyChecks } from './compose_keys.ts';
 import { containerLabelChecks } from './container_labels.ts';
 import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
-import { mirrorLabelChecks } from './mirror_labels.ts';
 import { swapChecks } from './swap.ts';
 import { retentionLabels, retentionMistake } from '../../../shared/logging/log_retention.ts';
 
@@ -59,7 +58,6 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...autoscaleChecks(view),
     ...domainLabelChecks(view),
     mountDepth(view),
-    ...mirrorLabelChecks(view),
     checkParts(
       ({ task }) => wantedNames(reservationsOf(task)).map(nameKey),
       (name) => managerUpgradeProblem(view.managers(), 'wanted-names', `the generic resource ${name}`),

@@ -102,7 +102,6 @@ export const INDEXES: TableIndexes = {
   release: {},
   access: {},
   alerting: {},
-  mirror: { name: ({ names, state }) => (state === 'ended' ? [] : names) },
   operation: { name: (operation) => (isSettled(operation) ? [] : [UNSETTLED]) },
 };
 

@@ -48,13 +48,8 @@ export function decodeMark(wire: DataMark__Output): DataMark {
   };
 }
 
-export function encodeExpected({
-  name,
-  mark,
-  accepts,
-  awaitsMirror,
-}: ExpectedData): Encoded<ExpectedData__Output> {
-  return { name, mark, accepts: acceptance.encode(accepts), awaitsMirror: awaitsMirror === true };
+export function encodeExpected({ name, mark, accepts }: ExpectedData): Encoded<ExpectedData__Output> {
+  return { name, mark, accepts: acceptance.encode(accepts) };
 }
 
 export function decodeExpected(wire: ExpectedData__Output): ExpectedData {
@@ -62,7 +57,6 @@ export function decodeExpected(wire: ExpectedData__Output): ExpectedData {
     name: nonEmpty(wire.name, 'ExpectedData.name'),
     mark: decodeMark(required(wire.mark, 'ExpectedData.mark')),
     accepts: acceptance.decode(wire.accepts, 'ExpectedData.accepts'),
-    ...(wire.awaitsMirror && { awaitsMirror: true }),
   };
 }
 

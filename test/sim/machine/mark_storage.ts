@@ -1,13 +1,8 @@
 // Keeps the notes of `DataMarks` on a simulated machine, in the same places as `DiskMarkStorage`.
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
-import {
-  type DataNote,
-  type DataSight,
-  type MarkStorage,
-  MIRRORED_PLACE,
-} from '../../../worker/volume/marks/api.ts';
+import type { DataNote, DataSight, MarkStorage } from '../../../worker/volume/marks/api.ts';
 import { allNotes, noteOfVolume } from '../../../worker/volume/marks/volume_notes.ts';
-import type { DataDisk, Files } from './data_disk.ts';
+import type { DataDisk } from './data_disk.ts';
 
 export class SimMarkStorage implements MarkStorage {
   private readonly disk: DataDisk;
@@ -25,14 +20,13 @@ export class SimMarkStorage implements MarkStorage {
     const last = this.disk.noteFile.get(name);
     return {
       note: isFolder(name) ? last : noteOfVolume(files, last),
-      place: files && placeOf(files),
+      place: files && `${files.inode}`,
       arrival: this.disk.arrivals.get(name),
     };
   }
 
   async isEmpty(name: string): Promise<boolean> {
-    const files = this.disk.visible.get(name);
-    return files?.rows.length === 0 && files.mirror === undefined;
+    return this.disk.visible.get(name)?.rows.length === 0;
   }
 
   async write(name: string, { trouble, ...note }: DataNote): Promise<void> {
@@ -57,8 +51,4 @@ export class SimMarkStorage implements MarkStorage {
       files.isWritten = true;
     }
   }
-}
-
-function placeOf({ inode, mirror, isBound }: Files): string | undefined {
-  return mirror === undefined ? `${inode}` : isBound && MIRRORED_PLACE;
 }

@@ -2,7 +2,6 @@
 // it, the same history is fine. Histories change with the code. If a seed no longer shows the defect, the test
 // searches on from it and prints the new seed.
 import { expect, it } from 'vitest';
-import { mirrorHistory } from '../mirrors/history.ts';
 import { operate } from '../operator/history.ts';
 import { simulate } from '../simulation.ts';
 import type { Violation } from '../world.ts';
@@ -28,12 +27,9 @@ export function everyOneIsSeen(mutants: readonly Mutant[]): void {
 }
 
 async function violationOf(
-  { hasOperator, histories, steps, mirrorSteps }: Mutant,
+  { hasOperator, histories, steps }: Mutant,
   seed: number,
 ): Promise<Violation | undefined> {
-  if (mirrorSteps !== undefined) {
-    return (await mirrorHistory({ seed, steps: mirrorSteps })).violation;
-  }
   return (
     await (hasOperator
       ? operate({ seed, ...(steps && { steps }) })
