@@ -134,7 +134,7 @@ else
   await_simulator
   if [ "$form" = long ]; then
     SKEIN_LONG_TESTS=1 suite fuzz 300 --config vitest.config.ts test/fuzz/fuzz.test.ts
-    # A third of these files took 100 minutes on two busy processors. The limit only ends a run that hangs.
+    # These files take hours on a busy machine. The limit only ends a run that hangs.
     SKEIN_LONG_TESTS=1 suite force 28800 --config test/cluster.config.ts
   fi
 fi
