@@ -45,6 +45,7 @@ export async function createApiBackend(
     containers,
     taskContainers,
     volumeMoves: parts.volumeMoves,
+    mirrorSteps: () => parts.mirrors.steps(),
     events: parts.events,
     execs: parts.runtime.execs,
     builder: parts.builder,

@@ -46,6 +46,7 @@ export class Daemon implements Startable {
   private locks: FileHandle[] = [];
   /** In the order in which they were started. */
   private started: Startable[] = [];
+  private haltMirrors: () => Promise<void> = async () => undefined;
   private survivors: readonly Survivor[] = [];
   /** Reads the API's certificates again. Does nothing before the daemon is ready. */
   reload: () => Promise<void> = async () => undefined;
@@ -95,6 +96,7 @@ export class Daemon implements Startable {
     await mkdir(dirname(options.pidfile), { recursive: true, mode: 0o711 });
     await writeFile(options.pidfile, `${process.pid}\n`, { mode: 0o644 });
     this.survivors = [parts.node, parts.containers];
+    this.haltMirrors = () => parts.mirrors.halt();
     for (const part of [...parts.beforeApi, metrics, ...metricsPort, api, ...parts.afterApi]) {
       await part.start();
       this.started.push(part);
@@ -114,6 +116,8 @@ export class Daemon implements Startable {
       this.log.error({ error: errorMessage(error) }, 'cannot end all containers of this node'),
     );
     await endsWithin(clock, SHUT_DOWN_LIMIT_MS, ended);
+    // Without the network, the last writes of a mirrored disk would be held, and the machine would never stop.
+    await this.haltMirrors();
   }
 
   async stop(): Promise<void> {

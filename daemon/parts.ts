@@ -3,27 +3,19 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
-import { Enrolment } from '../shared/enrolment/enrolment.ts';
-import { assert, errorMessage } from '../shared/errors.ts';
-import type { CurrentIdentity } from '../shared/identity/identity.ts';
 import type { Startable } from '../shared/lifecycle.ts';
 import type { Logger } from '../shared/log.ts';
 import type { NodeDescription } from '../shared/model/node.ts';
 import type { Random } from '../shared/random.ts';
-import { DirectChannels } from '../shared/rpc/channels/direct_channel.ts';
-import { caMethods } from '../shared/wire/methods/ca.ts';
+import type { DirectChannels } from '../shared/rpc/channels/direct_channel.ts';
 import { ClaimFile } from '../worker/address_claim/claim_file.ts';
 import { NodeClaims } from '../worker/address_claim/node_claims.ts';
 import { Builder } from '../worker/build/builder.ts';
 import { ContainerFiles } from '../worker/container_files/container_files.ts';
 import { ContainerMeasures } from '../worker/measures/container_measures.ts';
 import { CounterThread } from '../worker/measures/counter_thread.ts';
-import { type ClusterImages, createClusterImages } from '../worker/image/cluster/cluster_images.ts';
-import { DiskKeeper } from '../worker/image/cluster/disk_keeper.ts';
-import { LocalImageStore } from '../worker/image/local_store.ts';
-import { proxySettings } from '../worker/image/registry/proxy.ts';
-import { trustOptions } from '../worker/image/registry/trust.ts';
-import { UnpackThread } from '../worker/image/layers/unpack_thread.ts';
+import type { ClusterImages } from '../worker/image/cluster/cluster_images.ts';
+import type { LocalImageStore } from '../worker/image/local_store.ts';
 import { homeNamespace } from '../worker/kernel/namespace.ts';
 import type { Sampler } from '../worker/measures/sampler.ts';
 import { chooseBalancer } from '../worker/network/balance/balancer_choice.ts';
@@ -47,22 +39,21 @@ import { LocalVolumes } from '../worker/volume/local_volumes.ts';
 import { DataMarks } from '../worker/volume/marks/data_marks.ts';
 import { DiskMarkStorage } from '../worker/volume/marks/disk_storage.ts';
 import { pluginFolders } from '../worker/volume/plugins/discovery.ts';
+import { NodeMirrors } from '../worker/volume/mirror/node_mirrors.ts';
+import { killUsers } from './workload/kill_users.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
 import type { DaemonOptions } from './flags/options.ts';
 import type { Host } from './host/host.ts';
-import { AccessBook } from './access/access_book.ts';
+import type { AccessBook } from './access/access_book.ts';
 import { AuditFiles } from './access/audit_files.ts';
 import type { GrantSocketDependencies } from './access/grant_socket.ts';
 import { createSshAccess } from './access/ssh_access.ts';
 import type { SshKeys } from './access/ssh_keys.ts';
 import { etcFolder } from './flags/settings_file.ts';
-import { copyClusterEvents } from './node/cluster_events.ts';
-import { connectLocalManager, withFollowers } from './node/local_manager.ts';
-import { ManagerProcess } from './node/manager_process.ts';
-import { SwarmNode } from './node/swarm_node.ts';
-import { type AgentParts, type AgentView, createAgent, endRemains } from './workload/agent.ts';
+import type { SwarmNode } from './node/swarm_node.ts';
+import type { AgentParts, AgentView } from './workload/agent.ts';
 import { containerEvents } from './workload/container_events.ts';
 import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
@@ -71,13 +62,8 @@ import { TaskContainers } from './workload/task_containers.ts';
 import { KeptLogs } from '../worker/kept_logs/kept_logs.ts';
 import { RequestFiles } from '../worker/kept_logs/request_files.ts';
 import { labelOf } from '../worker/kept_logs/task_label.ts';
-
-/** Docker Hub's API and search. Only these lines name them. Everything else, tests too, is told where Docker Hub is. */
-const DOCKER_HUB_API = 'registry-1.docker.io';
-const DOCKER_HUB_SEARCH = 'index.docker.io';
-
-/** Where Docker's users keep the certificates of their registries. */
-const DOCKER_CERTIFICATES = '/etc/docker/certs.d';
+import { createImages, layerRepair, shareImages } from './image_parts.ts';
+import { createNode } from './node_parts.ts';
 
 export interface PartsDependencies {
   readonly clock: Clock;
@@ -101,6 +87,7 @@ export interface DaemonParts {
   readonly clusterImages: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly volumeMoves: VolumeMoves;
+  readonly mirrors: NodeMirrors;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
   readonly requests: RequestFiles;
@@ -181,6 +168,10 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       ulimits: options.ulimits,
     },
   );
+  const mirrors = new NodeMirrors(
+    { clock, random, log: volumeLog, volumes, killUsers: (paths) => killUsers(runtime, paths) },
+    options,
+  );
   const { measures, counting } = createMeasures(clock, runtime);
   const sampler = createSampler({ clock, log, runtime }, root);
   const claims = createClaims(dependencies, root);
@@ -246,6 +237,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       generic: options.genericResources,
       networks: readHostNetworks(homeNamespace()),
       volumePlugins: volumes.plugins.names(),
+      mirrorPlugins: mirrors.plugins(),
     });
   const proxy = new HaproxyDriver(
     { clock, log: proxyLog, accessLog },
@@ -258,6 +250,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     images: clusterImages,
     volumes,
     marks,
+    mirrors,
     guardMounts,
     runtime,
     keptLogs,
@@ -311,6 +304,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     images,
     volumes,
     volumeMoves: new VolumeMoves({ clock, volumes }),
+    mirrors,
     runtime,
     keptLogs,
     requests,
@@ -377,50 +371,6 @@ function createMeasures(clock: Clock, runtime: ContainerRuntime) {
   return { measures: new ContainerMeasures({ clock, placesOf, read: thread.read }), counting };
 }
 
-function createImages(
-  { clock, log }: PartsDependencies,
-  events: EventBus,
-  options: DaemonOptions,
-): LocalImageStore {
-  const unpacking = new UnpackThread(
-    { clock },
-    { entry: join(import.meta.dirname, '..', 'worker', 'image', 'unpack_worker.js') },
-  );
-  return new LocalImageStore(
-    { clock, log: log.child({ part: 'image' }), unpack: unpacking.unpack, emit: events.emit },
-    {
-      directory: join(options.root, 'image'),
-      insecure: options.insecureRegistries,
-      defaultRegistry: options.defaultRegistry,
-      dockerHub: DOCKER_HUB_API,
-      dockerHubSearch: DOCKER_HUB_SEARCH,
-      mirrors: options.registryMirrors,
-      proxy: proxySettings(process.env),
-      trust: trustOptions(process.env, DOCKER_CERTIFICATES),
-    },
-  );
-}
-
-function shareImages(
-  { clock, random, log }: PartsDependencies,
-  store: LocalImageStore,
-  node: () => SwarmNode,
-  options: DaemonOptions,
-) {
-  const dependencies = {
-    clock,
-    random,
-    store,
-    log: log.child({ part: 'image' }),
-    ownManager: () => node().imageCatalog(),
-    selfId: () => node().status().nodeId,
-    isInCluster: () => node().status().state !== 'inactive',
-  };
-  const clusterImages = createClusterImages(dependencies, options);
-  const { leader } = clusterImages;
-  return { clusterImages, diskKeeper: new DiskKeeper({ ...dependencies, leader }, options.diskPolicy) };
-}
-
 /** How containers are kept apart from the host, and what they see at Docker's own paths. */
 function confinementOf({ host, socketPath }: PartsDependencies, options: DaemonOptions) {
   const { root, execRoot, dockerPaths } = options;
@@ -444,82 +394,6 @@ function createClaims({ clock, random, log: all }: PartsDependencies, root: stri
   const log = all.child({ part: 'attachment' });
   const file = new ClaimFile({ log }, { path: join(root, 'attachments.json') });
   return new NodeClaims({ clock, random, log, file });
-}
-
-/** @returns the node, and the tasks of the agent that it runs now */
-function createNode(
-  agentParts: AgentParts,
-  events: EventBus,
-  log: Logger,
-  options: DaemonOptions,
-): AgentView & Pick<DaemonParts, 'node' | 'directChannels' | 'accessBook'> {
-  const { clock, random, describe } = agentParts;
-  const { root, execRoot, logLevel, dataPathPort } = options;
-  let current: AgentView | undefined;
-  let member: CurrentIdentity | undefined;
-  const directChannels = new DirectChannels({
-    clock,
-    random,
-    open: (nodeId) => node.openChannel(nodeId),
-    identity: () => {
-      assert(member !== undefined, 'a node with channels is in a cluster');
-      return member;
-    },
-  });
-  const accessBook = new AccessBook({ clock, log });
-  const node: SwarmNode = new SwarmNode(
-    {
-      clock,
-      random,
-      log: log.child({ part: 'node' }),
-      enrolment: new Enrolment({ clock, random, caMethods }),
-      createAgent: (identity, state) => {
-        const agent = createAgent(agentParts, { root, identity, state });
-        [current, member] = [agent, identity];
-        return agent;
-      },
-      describe: () => describe(''),
-      endRemains: () => endRemains(agentParts, { root }),
-      onNoManager: () => accessBook.clear(),
-      createManager: (listeners) =>
-        new ManagerProcess(
-          { clock, log, takeDirect: (ticket, socket) => directChannels.take(ticket, socket) },
-          { entry: join(import.meta.dirname, '..', 'manager', 'main.js'), ...listeners },
-        ),
-      connectLocal: (socket) =>
-        withFollowers(connectLocalManager(clock, socket), [
-          ({ control }, signal) => copyClusterEvents({ clock, log, events }, control, signal),
-          ({ accessFeed }, signal) => accessBook.follow(accessFeed, signal),
-        ]),
-    },
-    { root, managerSocket: join(execRoot, 'manager.sock'), logLevel, dataPathPort },
-  );
-  return {
-    node,
-    accessBook,
-    directChannels,
-    tasks: () => current?.tasks() ?? [],
-    task: (id) => current?.task(id),
-    startTask: (id) => current?.startTask(id),
-    unsentStates: () => current?.unsentStates() ?? 0,
-  };
-}
-
-/** Checks the configs of images, and the layers that earlier versions unpacked, while the daemon works. */
-function layerRepair(images: LocalImageStore, log: Logger): Startable {
-  const ending = new AbortController();
-  return {
-    start: async () => {
-      Promise.all([images.checkConfigs(ending.signal), images.repairLayers(ending.signal)]).catch(
-        (error: unknown) => {
-          if (!ending.signal.aborted) {
-            log.warn({ error: errorMessage(error) }, 'cannot check the stored images');
-          }
-        },
-      );
-    },
-    stop: async () => ending.abort(),
-  };
 }
 
 function startOnly(start: () => Promise<void>): Startable {

@@ -43,6 +43,10 @@ import { RolloutDriver } from './rollouts/driver.ts';
 import { Advisor } from './scheduler/advisor.ts';
 import { Scheduler } from './scheduler/scheduler.ts';
 import { ReplicatedStore } from './store/store.ts';
+import type { MirrorSteps } from '../shared/protocol/mirrors.ts';
+import { MirrorDriver } from './mirrors/driver.ts';
+import { MirrorKeeper } from './mirrors/keeper.ts';
+import { MirrorWishes } from './mirrors/wishes.ts';
 import { VolumePlaces } from './store/volume_places.ts';
 import { AutoRebalance } from './scheduler/auto_rebalance.ts';
 import { DueLoop } from './store/loops/due_loop.ts';
@@ -68,6 +72,10 @@ export interface PartsDependencies {
   readonly probe: MembershipServiceDependencies['probe'];
   /** Reaches the nodes of a move; absent: no move is carried out. */
   readonly moveSteps?: MoveDependencies['steps'] | undefined;
+  /** Absent: the nodes get no orders for mirrors. */
+  readonly mirrorSteps?: ((nodeId: string) => MirrorSteps) | undefined;
+  /** True once, if this manager has begun with a log that may lack the last commits. */
+  readonly takeDoubt?: (() => boolean) | undefined;
   /** Reaches the daemon of this host. */
   readonly backupWork: BackupDriversDependencies['work'];
   /** Reaches the channels of alerts, and the nodes for their facts; absent: the leader sends no alerts. */
@@ -100,7 +108,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     clock,
     defer: dependencies.defer,
   });
-  const { identity, moveSteps } = dependencies;
+  const { identity, moveSteps, mirrorSteps, takeDoubt } = dependencies;
   const volumes = new VolumePlaces();
   const progress = new OperationProgress();
   const ca = new CaServer({ store, clock, random, identity, log: log.child({ part: 'ca' }) });
@@ -141,6 +149,12 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     logs,
     new Orchestrator({ ...loop('orchestrator'), wholePlanReplicas: dependencies.wholePlanReplicas }),
     new HomeKeeper({ ...loop('homes'), volumes }),
+    ...(mirrorSteps
+      ? [
+          new MirrorKeeper({ ...loop('mirrors'), volumes, steps: mirrorSteps, takeDoubt }),
+          new MirrorWishes({ ...loop('mirrors'), volumes }),
+        ]
+      : []),
     new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),
@@ -164,6 +178,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
         rollout: new RolloutDriver({ store, clock, random, volumes, progress }),
         backup: backups.backup,
         restore: backups.restore,
+        ...(mirrorSteps && { mirror: new MirrorDriver({ store, clock, volumes, steps: mirrorSteps }) }),
         ...(moveSteps && { move: new MoveDriver({ ...loop('data-moves'), volumes, steps: moveSteps }) }),
       },
     }),

@@ -57,6 +57,8 @@ import { BackupMaker } from './backup/service.ts';
 import { postToNode } from './channels/node_calls.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
+import type { MirrorSteps } from '../shared/protocol/mirrors.ts';
+import { mirrorStepsAt } from './mirrors/node_steps.ts';
 import { NodeSteps } from './data_moves/node_steps.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
 import { History } from './history/history.ts';
@@ -122,6 +124,7 @@ export class RunningManager {
   private leads = false;
   /** The control loops would trust the homes of the backup, and the reports of nodes would be judged by them. */
   private isRestoring = false;
+  private isForced = false;
   private readonly dependencies: ManagerDependencies;
   private readonly config: ManagerConfig;
   private readonly createLoops: () => readonly Startable[];
@@ -159,6 +162,12 @@ export class RunningManager {
         hostLives: (address) => hostLives(clock, address),
         moveSteps: (id, move, signal): NodeSteps =>
           new NodeSteps({ clock, channels: sources }, id, move, signal),
+        mirrorSteps: (nodeId): MirrorSteps => mirrorStepsAt(() => sources.openOrdinary(nodeId)),
+        takeDoubt: () => {
+          const { isForced } = this;
+          this.isForced = false;
+          return isForced;
+        },
         backupWork: (attempt, signal): Promise<string> =>
           workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
         alerting: {
@@ -264,6 +273,7 @@ export class RunningManager {
     this.metrics = new ManagerMetrics({
       clock,
       store,
+      volumes,
       dispatcher,
       raftStatus: () => raft.status(),
       isLeader: () => this.leads,
@@ -359,6 +369,7 @@ export class RunningManager {
     const leadership = new LeaderLoops({ clock, log, createLoops: this.createLoops });
     this.leadership = leadership;
     this.isRestoring = kind === 'restore';
+    this.isForced = kind === 'force-new-cluster';
     this.raft.onLeadership(({ leader }) => {
       this.leads = leader;
       this.images.clear();

@@ -91,6 +91,12 @@ on_virtual_machine() {
   fi
 }
 
+# User Mode Linux takes a quarter of an hour to build, and then saves hours.
+with_mirrors() {
+  gate 'User Mode Linux' deploy/lab-vm/uml.sh
+  SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite mirrors 14400 --config test/lab.config.ts mirror_
+}
+
 # The virtual machine has one processor. These tests take the others, and give way to it.
 units_beside_machine() {
   renice -n 5 -p "$BASHPID" >/dev/null
@@ -121,6 +127,7 @@ else
   if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
   if [ "$form" = long ] && has_machines; then
     suite machines 1500 --config test/lab.config.ts machines.test
+    with_mirrors
     suite small-server 2400 --config test/lab.config.ts small_server
     if command -v qemu-system-aarch64 >/dev/null; then
       suite arm64 3000 --config test/lab.config.ts arm64

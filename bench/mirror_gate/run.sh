@@ -128,7 +128,6 @@ ip -n "$namespace" link add switch up type bridge
 boot 1 "${SUITES[0]}"
 boot 2 "${SUITES[1]}"
 
-SECONDS=0
 until [ -n "$(writes "${SUITES[0]}")" ] && [ -n "$(writes "${SUITES[1]}")" ]; do
   [ $SECONDS -lt $BOOT_SECONDS ] || die "the machines wrote nothing within $BOOT_SECONDS s"
   sleep 2

@@ -1,4 +1,5 @@
 // Asks a manager where the cluster's volumes and bound folders are.
+import type { MirrorFactsJson } from '../../shared/api/mirrors.ts';
 import { printable } from '../format/cells.ts';
 import { ApiError, type Client } from './client.ts';
 
@@ -19,6 +20,8 @@ export interface DataCopy {
   readonly Ways?: readonly { readonly Text: string }[];
   /** A backup or a copy exists, so that the removal of its node does not give it up. */
   readonly OutlivesNode?: boolean;
+  /** On the home and on the second node of a mirror. */
+  readonly Mirror?: MirrorFactsJson;
 }
 
 export interface DataList {

@@ -62,13 +62,19 @@ async function beginWithoutData(
   id: string,
   deadline: number | undefined,
 ): Promise<Begun> {
-  for (const home of await homesOn(api, id)) {
+  const homes = await homesOn(api, id);
+  const node = await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, { body: { Deadline: deadline } });
+  // The leader swaps the roles of mirrors unasked.
+  const { Moves = [] } = homes.some(({ Mirror }) => Mirror)
+    ? await api.get<DataMoves>('/skein/volumes/moves')
+    : {};
+  const moves = Moves.filter(
+    ({ From, Phase }) => From === homes[0]?.Hostname && Phase !== 'done' && Phase !== 'failed',
+  );
+  for (const home of homes.filter(({ Name }) => !moves.some(({ Names }) => Names.includes(Name)))) {
     stderr.write(`${copyText(home)} stays on ${home.Hostname}\n`);
   }
-  return {
-    node: await api.post<SwarmNode>(`/skein/nodes/${id}/drain`, { body: { Deadline: deadline } }),
-    moves: [],
-  };
+  return { node, moves };
 }
 
 async function beginWithData(

@@ -33,7 +33,8 @@ export async function copiesNamed(api: Client, name: string): Promise<readonly D
   try {
     const { Copies } = await api.get<DataList>('/skein/volumes');
     return Copies.filter(
-      ({ Name, Type, NodeState }) => Name === name && Type === 'volume' && NodeState !== 'removed',
+      ({ Name, Type, State, NodeState }) =>
+        Name === name && Type === 'volume' && State !== 'mirror' && NodeState !== 'removed',
     );
   } catch (error) {
     if (error instanceof ApiError) {

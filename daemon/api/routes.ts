@@ -46,6 +46,8 @@ import { type SystemBackend, systemRoutes } from './system/system.ts';
 import { nodeVolumeRoutes, type VolumeBackend, volumeRoutes } from './volumes/volumes.ts';
 import { operationRoutes } from './operations/operations.ts';
 import { dataMoveRoutes } from './volumes/data_moves.ts';
+import { type MirrorStepBackend, mirrorStepRoutes } from './volumes/mirror_steps.ts';
+import { mirrorRoutes } from './volumes/mirrors.ts';
 import { type MoveStepBackend, moveStepRoutes } from './volumes/move_steps.ts';
 import { type LogSearchBackend, logSearchRoutes } from './logs/routes.ts';
 
@@ -60,6 +62,7 @@ export interface Backend
     ImageBackend,
     VolumeBackend,
     MoveStepBackend,
+    MirrorStepBackend,
     ContainerBackend,
     ContainerProcessBackend,
     ContainerStatsBackend,
@@ -109,6 +112,8 @@ export const ROUTE_GROUPS: readonly RouteGroup<Backend>[] = [
   operationRoutes,
   stackRoutes,
   moveStepRoutes,
+  mirrorRoutes,
+  mirrorStepRoutes,
   containerRoutes,
   containerChangeRoutes,
   containerListRoutes,

@@ -146,9 +146,9 @@ export class ApiServer implements Startable {
   }
 }
 
-/** What a client of a manager may call on another node: the list of containers, one of them, a command in it, or the node's figures, facts, logs, audit, images, sizes of data, steps of moves, backups, and volumes. */
+/** What a client of a manager may call on another node: the list of containers, one of them, a command in it, or the node's figures, facts, logs, audit, images, sizes of data, steps of moves and mirrors, backups, and volumes. */
 function isContainerPath(path: string): boolean {
-  return /^\/(?:exec|skein\/audit\/node|skein\/backups|skein\/images|skein\/logs\/node|skein\/node\/volumes|skein\/doctor\/facts|skein\/volumes\/(?:sizes|steps|of-stack|shipped)|skein\/figures\/history|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(
+  return /^\/(?:exec|skein\/audit\/node|skein\/backups|skein\/images|skein\/logs\/node|skein\/mirrors\/steps|skein\/node\/volumes|skein\/doctor\/facts|skein\/volumes\/(?:sizes|steps|of-stack|shipped)|skein\/figures\/history|containers\/(?!create|prune)[^/?]+)(?:\/|\?|$)/.test(
     path,
   );
 }

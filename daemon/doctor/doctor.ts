@@ -69,7 +69,7 @@ export class Doctor {
     return withTimeLimit({ clock, limitMs: ANSWER_MS, signal }, async (limited) => {
       const control = node.control();
       const context = { peer: { kind: 'local' }, signal: limited } as const;
-      const [nodes, listed, tasks, data, backups, domains, releases, alerts, access, loneImages] =
+      const [nodes, listed, tasks, data, backups, domains, releases, alerts, access, loneImages, mirrors] =
         await Promise.all([
           allNodes(control, {}, context, (one) => one),
           allServices(control, { filters: {}, status: false }, context, (one) => one),
@@ -81,6 +81,7 @@ export class Doctor {
           node.alerts().getStatus(context).catch(ignoreEarlierLeader),
           node.access().list(context).catch(ignoreEarlierLeader),
           node.imageCatalog().listLone(context).catch(ignoreEarlierLeader),
+          control.listMirrors(context).catch(ignoreEarlierLeader),
         ]);
       return {
         nodes,
@@ -92,6 +93,7 @@ export class Doctor {
         domains,
         releases,
         loneImages,
+        mirrors,
         channels: alerts?.channels,
         grants: grantsAmong(access?.records ?? []),
       };

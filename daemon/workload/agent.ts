@@ -33,6 +33,7 @@ import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
 import type { LocalVolumes } from '../../worker/volume/local_volumes.ts';
 import type { DataMarks } from '../../worker/volume/marks/data_marks.ts';
+import type { NodeMirrors } from '../../worker/volume/mirror/node_mirrors.ts';
 import { NodeData } from '../../worker/volume/node_data.ts';
 import { hostOf } from '../host/addresses.ts';
 import { routeTo } from '../node/entry.ts';
@@ -50,6 +51,7 @@ export interface AgentParts {
   readonly images: ClusterImages;
   readonly volumes: LocalVolumes;
   readonly marks: DataMarks;
+  readonly mirrors: NodeMirrors;
   readonly guardMounts: MountGuard;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
@@ -137,9 +139,9 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   );
   agent.onSession(({ logRetention }) => parts.keptLogs.setRetention(logRetention));
   const stopSharing = shareImages(parts.images, agent, connections);
-  const stopPlugins = parts.volumes.plugins.onChange(() =>
-    agent.describe(parts.describe(identity.get().rootPem)),
-  );
+  const describeAgain = () => agent.describe(parts.describe(identity.get().rootPem));
+  const stopPlugins = parts.volumes.plugins.onChange(describeAgain);
+  const stopMirrors = parts.mirrors.onChange(describeAgain);
   const stopIdentity = identity.onChange((renewed) => {
     // A node trusts two roots only during a rotation. It then opens a new session with its new certificate, because
     // the end of the rotation would cut all older sessions at once.
@@ -151,6 +153,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
   });
   const unsubscribe = () => {
     stopPlugins();
+    stopMirrors();
     stopIdentity();
   };
   return {
@@ -209,6 +212,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       await entry.end();
       await tasks.endAll();
       await tasks.stop();
+      await parts.mirrors.halt();
       await parts.requests.eraseAll();
       await parts.keptLogs.eraseAll();
       await stopSharing();
@@ -285,6 +289,7 @@ export async function endRemains(parts: AgentParts, place: NodePlace): Promise<v
   await tasks.start();
   await tasks.endAll();
   await tasks.stop();
+  await parts.mirrors.halt();
   await parts.requests.eraseAll();
   await parts.keptLogs.eraseAll();
   parts.claims.leave();

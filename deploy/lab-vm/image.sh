@@ -14,13 +14,13 @@ ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
 PACKAGES=(apparmor bash busybox-static conmon crun ipvsadm iproute2 haproxy kmod libstdc++6 mount nftables tini util-linux)
 # The last three are file servers for the tests of volumes.
-AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl e2fsprogs iputils-ping iperf3 libatomic1 runc tcpdump wrk
+AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprogs findutils iputils-ping iperf3 libatomic1 restic runc tcpdump wrk
   nfs-kernel-server samba rpcbind)
 # This machine's Node.js does not run on arm64. So those machines are Debian 13, whose own Node.js is new enough.
 ARM64_PACKAGES=(linux-image-cloud-arm64 nodejs libbz2-1.0 liblzma5 libzstd1)
 ARM64_SOURCE='deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main'
 # The machines have virtio devices alone. Other drivers, and the modules in DROPPED_MODULES, are removed.
-KEPT_DRIVERS='block/virtio_blk|virtio/|net/(virtio_net|veth|dummy|tun|vxlan|net_failover|ifb|macvlan|bonding|ipvlan)|char/(hw_random|virtio_console)'
+KEPT_DRIVERS='block/(virtio_blk|loop|drbd/)|virtio/|net/(virtio_net|veth|dummy|tun|vxlan|net_failover|ifb|macvlan|bonding|ipvlan)|char/(hw_random|virtio_console)'
 DROPPED_MODULES='kernel/(sound|fs/(xfs|btrfs|ceph|gfs2|ocfs2|jfs|reiserfs|f2fs|ubifs|udf|hfs|hfsplus|afs|nilfs2|orangefs|erofs|squashfs|isofs)|net/(ceph|sunrpc/xprtrdma|sctp/none|tipc|rds|bluetooth|wireless|mac80211|can|openvswitch|9p|ipx|appletalk|batman-adv|rxrpc|dccp))/'
 
 die() { printf 'lab image: %s\n' "$*" >&2; exit 1; }

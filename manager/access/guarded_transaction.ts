@@ -79,6 +79,7 @@ function rulesOf(tx: WriteTransaction, warden: Warden): Rules {
         passed.add('volume');
       }
     },
+    mirror: (before, after) => warden.requireVolumes([...(before?.names ?? []), ...(after?.names ?? [])]),
     task(before, after) {
       // The release of a home stops every task that has mounted it.
       const task = before ?? after;

@@ -10,8 +10,8 @@ import { livingGrant } from './state.ts';
 const VIEW = {
   Alerts: 'GetStatus',
   Backup: 'GetStatus',
-  Control: `GetCluster GetLocalRoot ListNodes CountNodes GetNode ListData ListDataMoves ListOperations GetOperation
-    ListStacks GetStack GetRollout ListServices GetService ListTasks StreamTasks GetTask ExplainTask ListNetworks
+  Control: `GetCluster GetLocalRoot ListNodes CountNodes GetNode ListData ListDataMoves ListMirrors ListOperations
+    GetOperation ListStacks GetStack GetRollout ListServices GetService ListTasks StreamTasks GetTask ExplainTask ListNetworks
     GetNetwork ListSecrets GetSecret ListConfigs GetConfig`,
   Figures: 'Read',
   ImageCatalog: 'Find ListLone',
@@ -24,8 +24,8 @@ const DEPLOY = {
   AccessControl: 'Judge',
   Backup: 'Begin DescribeData',
   Control: `CreateService UpdateService RemoveService TryCreateService TryUpdateService PromoteService RebalanceService
-    CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData CreateNetwork
-    RemoveNetwork CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig`,
+    CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData
+    ChangeMirror PromoteMirror CreateNetwork RemoveNetwork CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig`,
 };
 
 function rows(role: Role, services: Readonly<Record<string, string>>): (readonly [string, Role])[] {

@@ -124,7 +124,7 @@ export class Warden {
     ]);
   }
 
-  /** For moves, releases and backups. No allowance opens these for another's volume or for a folder of a host. */
+  /** For moves, mirrors, releases and backups. No allowance opens these for another's volume or for a folder of a host. */
   requireVolume(name: string): void {
     const { grant } = this.rights;
     if (isFolder(name)) {
@@ -150,6 +150,9 @@ export class Warden {
         return;
       case 'move':
         this.requireVolumes(operation.move.names);
+        return;
+      case 'mirror':
+        this.requireVolumes(operation.mirror.names);
         return;
       case 'restore':
         this.requireRestore(operation.restore);

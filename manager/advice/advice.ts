@@ -21,6 +21,7 @@ import {
   targetOf,
   withGlobals,
 } from './advice_case.ts';
+import { mirrorIn, mirrorWays } from './advice_mirrors.ts';
 import {
   activateCommand,
   pinCommand,
@@ -63,15 +64,15 @@ export function homeWays(sources: AdviceSources, home: Site, names: readonly str
   if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
     return troubleWays(sources, home, names);
   }
-  const rescue = isAway ? rescueWays(on) : [...moveWays(on), ...freshBackupWays(on), ...namedCopyWays(on)];
+  const mirror = isAway ? mirrorWays(on) : undefined;
+  const rescue = mirror
+    ? [...mirror.lossy, ...rescueWays(on)]
+    : [...moveWays(on), ...freshBackupWays(on), ...namedCopyWays(on)];
   const giveUp = giveUpWay(on);
   // A new machine has taken the name of one that was lost with its disk.
   const isReplaced = isLostNode(on.view, home.nodeId) && on.view.byName('node', home.hostname).length > 0;
-  return [
-    ...(isReplaced ? [] : [returnWay(on)]),
-    ...rescue,
-    ...(giveUp.commands.length === 0 ? [] : [giveUp]),
-  ];
+  const whole = [...(mirror?.whole ?? []), ...(isReplaced ? [] : [returnWay(on)])];
+  return mirror?.suffices ? whole : [...whole, ...rescue, ...(giveUp.commands.length === 0 ? [] : [giveUp])];
 }
 
 /** For data that is missing, older or another on a node that is up. */
@@ -125,7 +126,9 @@ export function unpinWays(view: ReadView, task: Task): readonly Way[] {
 
 /** What a person who is about to release this data could do instead. A dump needs the release. */
 export function keepingWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
-  return homeWays(sources, home, names).filter(({ kind }) => ['move', 'restore', 'copy'].includes(kind));
+  return homeWays(sources, home, names).filter(({ kind }) =>
+    ['move', 'promote', 'restore', 'copy'].includes(kind),
+  );
 }
 
 /** For folders that are no home yet, so that there is nothing to release. */
@@ -295,7 +298,7 @@ function moveWays(on: Case, asked?: Site): readonly Way[] {
   if (name === undefined || cargo.some(isFolder) || !isWhole) {
     return [];
   }
-  const target = targetOf(on, asked);
+  const target = targetOf(on, asked ?? mirrorIn(on)?.mirror);
   const hasOtherHome = bindingCopies(on.view, name).some(({ nodeId }) => nodeId !== on.home.nodeId);
   const from = hasOtherHome ? `--from ${referenceOf(on.view, on.home)} ` : '';
   const move = `skein volume move ${from}${shellWord(name)} ${target ? referenceOf(on.view, target) : 'NODE'}`;

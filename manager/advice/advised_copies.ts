@@ -14,7 +14,7 @@ export function* withAdvice(sources: AdviceSources, { copies, omitted }: DataLis
   let advised = 0;
   const advise = (copy: DataCopy): DataCopy => {
     const record = recordOf(sources.view, copy.name, copy);
-    if (record === undefined) {
+    if (record === undefined || copy.state === 'mirror') {
       return copy;
     }
     const ways = advised < MAX_ADVISED ? waysFor(sources, record, copy) : [];

@@ -4,6 +4,7 @@ import { mapped, type Sliced, visited } from '../../shared/async/slices.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
+import type { Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { Copy } from '../../shared/model/volumes/volume.ts';
 import type { DataCopy, DataList } from '../../shared/protocol/data.ts';
 import { dataUses, sourceOf } from '../../shared/task_data.ts';
@@ -13,6 +14,10 @@ import { homeClaims } from '../homes/claims.ts';
 import { globalServers } from '../homes/global_servers.ts';
 import { copyOn, isCopyRecord } from '../homes/records.ts';
 import { storedSharings } from '../homes/second_server.ts';
+import { mirrorOn } from '../homes/spares.ts';
+import { mirrorFacts } from '../mirrors/overview.ts';
+import { mirrorOf } from '../mirrors/records.ts';
+import { unmetLabels } from './advice_mirrors.ts';
 import { awaitedHomes, replicaName } from './waiters.ts';
 import { allows, constraintsOf, type HomeSources, siteOf } from '../homes/whereabouts.ts';
 
@@ -25,7 +30,10 @@ const MAX_SHARINGS = 3;
 
 /** Tasks by the name of their data, then by the node that has it. */
 type Usage = Map<string, Map<Id, Task[]>>;
-type Found = Pick<DataCopy, 'name' | 'nodeId' | 'state'> & { readonly record?: Copy };
+type Found = Pick<DataCopy, 'name' | 'nodeId' | 'state'> & {
+  readonly record?: Copy;
+  readonly mirror?: Mirror | undefined;
+};
 
 /** @param only one node; undefined for all */
 export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<DataList> {
@@ -40,10 +48,17 @@ export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<D
   });
   const usage = yield* usageOf(sources.view);
   const sharing = yield* sharingByName(sources);
+  const unmet = yield* unmetByPlace(sources);
   const copies = yield* mapped(found, (one): DataCopy => {
     const texts = sharing.get(one.name);
     sharing.delete(one.name);
-    return { ...described(sources.view, one, usage), ...(texts && { sharing: texts }) };
+    const unmetLabel = one.state === 'mirror' ? undefined : unmet.get(`${one.nodeId} ${one.name}`);
+    return {
+      ...described(sources.view, one, usage),
+      ...(texts && { sharing: texts }),
+      ...(one.mirror && { mirror: mirrorFacts(sources, one.mirror) }),
+      ...(unmetLabel && { unmetLabel }),
+    };
   });
   return { copies, omitted };
 }
@@ -56,6 +71,12 @@ function* sharingByName(sources: HomeSources): Sliced<Map<string, readonly strin
     }
   });
   return texts;
+}
+
+/** By the id of the home and the name. */
+function* unmetByPlace(sources: HomeSources): Sliced<Map<string, string>> {
+  const unmet = yield* mapped([...sources.view.all('service')], (service) => unmetLabels(sources, service));
+  return new Map(unmet.flat().map(({ nodeId, name, text }) => [`${nodeId} ${name}`, text]));
 }
 
 export function absenceOf(view: ReadView, nodeId: Id): string {
@@ -91,9 +112,18 @@ function withPlacement(task: Task, { task: { placement } }: ServiceSpec): Task {
 function* copiesIn({ view, places }: HomeSources, only: Id | undefined): Generator<Found> {
   const records = only === undefined ? [...view.all('volume')] : view.volumesByNode(only);
   for (const { spec, copy } of records.filter(isCopyRecord)) {
-    if (copy.storage !== 'none') {
+    // A failover leaves such a record, but the node's disk is the mirror now.
+    const isMirror = copy.state === 'left' && mirrorOn(view, spec.name, copy.nodeId) !== undefined;
+    if (copy.storage !== 'none' && !isMirror) {
       const state = copy.storage === 'shared' ? 'shared' : copy.state;
-      yield { name: spec.name, nodeId: copy.nodeId, state, record: copy };
+      const mirror = mirrorOf(view, spec.name, copy.nodeId);
+      yield { name: spec.name, nodeId: copy.nodeId, state, record: copy, mirror };
+    }
+  }
+  for (const mirror of [...view.all('mirror')]) {
+    const nodeId = mirror.state === 'ended' ? undefined : mirror.mirror?.nodeId;
+    if (nodeId !== undefined && nodeId === (only ?? nodeId)) {
+      yield* mirror.names.map((name): Found => ({ name, nodeId, state: 'mirror', mirror }));
     }
   }
   for (const nodeId of only === undefined ? Array.from(view.all('node'), ({ id }) => id) : [only]) {
@@ -126,9 +156,10 @@ function* usageOf(view: ReadView): Sliced<Usage> {
   return usage;
 }
 
-function described(view: ReadView, { name, nodeId, state, record }: Found, usage: Usage): DataCopy {
-  const site = record !== undefined && view.get('node', nodeId) === undefined ? record : siteOf(view, nodeId);
-  const here = usage.get(name)?.get(nodeId) ?? [];
+function described(view: ReadView, { name, nodeId, state, record, mirror }: Found, usage: Usage): DataCopy {
+  const stored = view.get('node', nodeId) === undefined ? (record ?? mirror?.mirror) : undefined;
+  const site = stored ?? siteOf(view, nodeId);
+  const here = state === 'mirror' ? [] : (usage.get(name)?.get(nodeId) ?? []);
   const needsHome = (task: Task) => homeClaims(view, task).some((claim) => claim.name === name);
   const bound = state === 'home' ? here.filter(needsHome) : [];
   const writers = (state === 'home' ? (record?.writers ?? []) : [])

@@ -2,6 +2,7 @@
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { BACKUP_LABEL } from '../../shared/model/volumes/backup.ts';
+import { MIRROR_LABEL } from '../../shared/model/volumes/mirror.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../shared/model/volumes/volume.ts';
 import { labelFlag } from '../../shared/task_data.ts';
 import { unpinWays, waysText } from './advice.ts';
@@ -34,9 +35,12 @@ export function dataWarnings(sources: HomeSources, service: Service): readonly s
 function labelWarnings({ spec }: Service): readonly string[] {
   const { labels, mounts } = spec.task.container;
   const sets = [spec.labels, labels, ...mounts.map(({ volume }) => volume?.labels)];
-  return [WAIT_LABEL, SHARED_WRITES_LABEL, BACKUP_LABEL]
+  const unread = [WAIT_LABEL, SHARED_WRITES_LABEL, BACKUP_LABEL]
     .filter((key) => sets.some((set) => set?.[key] !== undefined && labelFlag(key, set) === undefined))
     .map((key) => `the label ${key} is ignored: its value must be true or false`);
+  return MIRROR_LABEL in spec.labels || MIRROR_LABEL in labels
+    ? [...unread, `the label ${MIRROR_LABEL} is ignored on a service: put it on the volume`]
+    : unread;
 }
 
 function orderWarnings({ view }: HomeSources, { spec }: Service, tasks: readonly Task[]): readonly string[] {

@@ -11,6 +11,7 @@ import { withAdvice } from '../advice/advised_copies.ts';
 import { inventory } from '../advice/inventory.ts';
 import { backupStatus } from '../backup/status/backups.ts';
 import { dataNoter } from '../control/calls/data_notes.ts';
+import { listMirrors } from '../mirrors/overview.ts';
 import { listDomains } from '../overview/domains.ts';
 import { allReleases } from '../stacks/release_configs.ts';
 import type { Store } from '../store/api.ts';
@@ -51,6 +52,7 @@ export async function clusterFindings(
     domains: oneDomainEach(domains),
     releases: allReleases(view),
     loneImages: lone,
+    mirrors: listMirrors({ view, places: volumes }),
     channels: channelViews(view),
     grants: grantsAmong(view.all('access')),
   };

@@ -29,6 +29,7 @@ const TROUBLES: Readonly<Record<Check, string>> = {
   data: 'has trouble with data',
   services: 'has a fault',
   stacks: 'has a failed deploy',
+  mirrors: 'has trouble with a mirror',
   backups: 'has trouble with backups',
   domains: 'has trouble with HTTPS',
   certificates: 'has trouble with a certificate',

@@ -18,6 +18,8 @@ import type { Sighting } from './decide.ts';
 const EXCUSE_MS = 30 * 60_000;
 /** The loss of a node causes findings of these checks about the whole cluster. */
 const FOLLOWS_A_LOSS: readonly Finding['check'][] = ['memory', 'domains'];
+/** An operation in these phases stops no service. */
+const SERVING_PHASES: readonly string[] = ['canary', 'syncing'];
 
 export interface Surroundings {
   readonly view: ReadView;
@@ -33,6 +35,8 @@ interface Culprit {
   readonly services: ReadonlySet<string>;
   /** The stacks of the services whose data is out of reach there. */
   readonly stacks: ReadonlySet<string>;
+  /** The volumes of the mirrors that have a disk there. */
+  readonly mirrored: ReadonlySet<string>;
 }
 
 export function sightingsOf(all: readonly Finding[], surroundings: Surroundings): readonly Sighting[] {
@@ -96,6 +100,9 @@ function culpritOf(node: Node, { view, copies }: Surroundings): Culprit {
     isDown,
     services: new Set([...running, ...tied]),
     stacks: new Set(stacks.filter((name) => name !== '')),
+    mirrored: new Set(
+      copies.filter(({ nodeId, mirror }) => nodeId === node.id && mirror).map(({ name }) => name),
+    ),
   };
 }
 
@@ -106,6 +113,8 @@ function isCausedBy(culprit: Culprit, finding: Finding, stack: string): boolean 
       return name === culprit.subject.name;
     case 'service':
       return culprit.services.has(name) || culprit.stacks.has(stack);
+    case 'data':
+      return culprit.isDown && finding.check === 'mirrors' && culprit.mirrored.has(name);
     case 'cluster':
       return culprit.isDown && FOLLOWS_A_LOSS.includes(finding.check);
     default:
@@ -118,7 +127,7 @@ function busyServices({ view, copies, now }: Surroundings): (service: Service) =
   const claims = new Set(
     [...view.all('operation')]
       .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < EXCUSE_MS)
-      .filter((operation) => operation.kind !== 'backup' && phaseOf(operation) !== 'canary')
+      .filter((operation) => operation.kind !== 'backup' && !SERVING_PHASES.includes(phaseOf(operation)))
       .flatMap((operation) => operation.claims),
   );
   const users = new Set(

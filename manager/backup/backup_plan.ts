@@ -8,6 +8,7 @@ import { unsavedText } from '../../shared/model/volumes/backup.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
+import { isConverting } from '../mirrors/records.ts';
 import { isUnused, localHomes, methodOf } from './status/backups.ts';
 import { expectedAt } from '../homes/marks.ts';
 import { unsettledMoves } from '../operations/move_records.ts';
@@ -125,6 +126,9 @@ function obstacleOf(view: ReadView, home: CopyRecord): string {
 function busyText(view: ReadView, home: CopyRecord): string {
   if (isMoving(view, home)) {
     return 'it is being moved';
+  }
+  if (isConverting(view, home.spec.name)) {
+    return 'it is being moved to or from its mirror';
   }
   return isBeingRestored(view, home.spec.name) ? 'it is being restored' : '';
 }

@@ -23,6 +23,7 @@ import type { Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { readSnapshot, writeSnapshot } from '../store/snapshot.ts';
 import type { State } from '../store/tables/state.ts';
+import { doubtMirrors } from '../mirrors/records.ts';
 import { VolumePlaces } from '../store/volume_places.ts';
 import { backupDamaged } from './errors.ts';
 import { type BackupMeta, type BackupSecret, openBackup } from './format.ts';
@@ -86,6 +87,7 @@ export async function replaceManagers(store: Store, node: Node, loss?: Loss): Pr
   await store.update((tx) => tx.create('node', node));
   await store.update(skipUsedSerials);
   await doubtHomes(store);
+  await store.update(doubtMirrors);
   await forgetTypedConstraints(store);
   for (const { id } of gone) {
     for (const task of store.view.tasksByNode(id).filter(isStateful)) {

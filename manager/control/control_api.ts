@@ -11,6 +11,7 @@ import { CONFIGS, DataCalls, SECRETS } from './calls/data_objects.ts';
 import { watchEvents } from './calls/events.ts';
 import { DataMoveCalls } from './calls/data_moves.ts';
 import { HomeCalls } from './calls/homes.ts';
+import { MirrorCalls } from './calls/mirrors.ts';
 import { MoveCalls } from './calls/moves.ts';
 import { NetworkCalls } from './calls/networks.ts';
 import { NodeCalls } from './calls/nodes.ts';
@@ -48,6 +49,9 @@ export class ControlApi implements ControlService, DataCatalogService {
   readonly locateData: DataCatalogService['locateData'];
   readonly listDataMoves: Call<'listDataMoves'>;
   readonly cancelDataMove: Call<'cancelDataMove'>;
+  readonly listMirrors: Call<'listMirrors'>;
+  readonly changeMirror: Call<'changeMirror'>;
+  readonly promoteMirror: Call<'promoteMirror'>;
   readonly listOperations: Call<'listOperations'>;
   readonly getOperation: Call<'getOperation'>;
   readonly cancelOperation: Call<'cancelOperation'>;
@@ -130,6 +134,11 @@ export class ControlApi implements ControlService, DataCatalogService {
     this.locateData = (request, context) => homes.locate(request, context);
     this.listDataMoves = (context) => dataMoves.list(context);
     this.cancelDataMove = (request, context) => dataMoves.cancel(request, context);
+
+    const mirrors = new MirrorCalls(runner, dependencies.volumes);
+    this.listMirrors = (context) => mirrors.list(context);
+    this.changeMirror = async (request, context) => mirrors.change(request, context);
+    this.promoteMirror = (request, context) => mirrors.promote(request, context);
 
     const operations = new OperationCalls(runner, dependencies.progress);
     this.listOperations = (context) => operations.list(context);

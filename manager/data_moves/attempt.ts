@@ -3,6 +3,7 @@ import { phaseText } from '../../shared/api/move_text.ts';
 import { poll } from '../../shared/async/poll.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import { isContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import {
@@ -21,12 +22,15 @@ import type { Attempt } from '../operations/attempt.ts';
 import { asDataMove, type Move } from '../operations/move_rows.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
-import { boundPaths, cargoOf, moveProblem, stopProblem } from './plan/move_plan.ts';
+import { boundPaths, cargoOf, mirrorOfMove, moveProblem, stopProblem } from './plan/move_plan.ts';
+import { swap, swapProblem, userProblem } from './swap.ts';
 
 /** Enough for a reboot. The services are not held meanwhile. */
 const NODE_WAIT_MS = 300_000;
 /** For a job that began during the copy, and for the grace periods of the group. */
 const STOP_WAIT_MS = 1_800_000;
+/** A node reports within a second that an ended task has released its volumes. */
+const RELEASE_WAIT_MS = 15_000;
 const LOOK_MS = 50;
 /** After a longer pass, another one runs beside the writers, so that less is left for the stop. */
 const SHORT_PASS_MS = 30_000;
@@ -59,6 +63,9 @@ export class MoveAttempt {
   async run(): Promise<void> {
     const { names, from, to } = this.move;
     await this.awaitNodes();
+    if (mirrorOfMove(this.dependencies.store.view, this.move) !== undefined) {
+      return this.swapRoles();
+    }
     if (this.move.phase !== 'switching') {
       await this.copy();
     }
@@ -72,6 +79,33 @@ export class MoveAttempt {
         noteLineage(tx, name, from, to);
       }
       return { ...operation, state: 'done', error: '', move: { ...operation.move, setAside } };
+    });
+  }
+
+  private async swapRoles(): Promise<void> {
+    const { volumes: places } = this.dependencies;
+    const { names, to } = this.move;
+    const recordIn = (view: ReadView) =>
+      mirrorOfMove(view, this.move) ?? raise(interrupted('its mirror has ended'));
+    this.attempt.show([
+      { name: names.join(', '), state: 'busy', text: `waiting for the mirror on ${to.hostname}` },
+    ]);
+    await this.until(NODE_WAIT_MS, (view) => {
+      const problem = swapProblem(view, recordIn(view), this.move);
+      // A new leader may find the group stopped. It runs again while the mirror is awaited.
+      return problem !== undefined && holdsTasks(this.move) ? raise(interrupted(problem)) : problem;
+    });
+    await this.until(RELEASE_WAIT_MS, (view) => userProblem({ view, places }, recordIn(view), isContainerId));
+    await this.stopGroup();
+    await this.until(RELEASE_WAIT_MS, (view) => userProblem({ view, places }, recordIn(view)));
+    await this.attempt.write((operation, tx) => {
+      refuse(moveProblem(tx, operation.move));
+      const problem = swapProblem(tx, recordIn(tx), operation.move);
+      if (problem !== undefined) {
+        throw interrupted(problem);
+      }
+      swap({ tx, places }, recordIn(tx), operation.move);
+      return { ...operation, state: 'done', error: '' };
     });
   }
 
@@ -210,6 +244,10 @@ function refuse(problem: string | undefined): void {
   if (problem !== undefined) {
     throw new SkeinError('conflict', 'move-refused', problem);
   }
+}
+
+function raise(error: SkeinError): never {
+  throw error;
 }
 
 function interrupted(reason: string): SkeinError {

@@ -32,6 +32,7 @@ import {
 } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, isAstray, weightWithHomes } from './settle.ts';
+import { isOnMirror } from '../mirrors/records.ts';
 import { isLostNode } from './absent_nodes.ts';
 import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
 import { expectsOtherData, type HomeWriter, leftBehind } from './marks.ts';
@@ -102,7 +103,13 @@ export class HomeKeeper implements Startable {
       return store.now() + ANSWER_WAIT_MS;
     }
     const orders = node?.status.state === 'down' ? [] : ordersFor({ view: store.view, places }, nodeId);
-    places.marks.order(nodeId, orders);
+    const isInPlace = (name: string) =>
+      !isOnMirror(store.view, name, nodeId) ||
+      places.mirrors.disksOn(nodeId).some(({ inside }) => inside.some((one) => one.name === name));
+    places.marks.order(
+      nodeId,
+      orders.filter(({ name }) => isInPlace(name)),
+    );
     if (orders.length > 0) {
       return store.now() + ORDER_WAIT_MS;
     }

@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import type { ExpectedData } from '../../shared/model/volumes/mark.ts';
+import { MIRROR_LABEL } from '../../shared/model/volumes/mirror.ts';
 import { type Copy, markOf } from '../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
@@ -29,6 +30,7 @@ import {
   putCopy,
   writerOf,
 } from './records.ts';
+import { isOnMirror } from '../mirrors/records.ts';
 import { homesOf } from './heirs.ts';
 import { nextTasks } from './next_task.ts';
 import { stopUsers } from './release.ts';
@@ -80,6 +82,7 @@ export function adoptFound(on: HomeWriter, task: Task): void {
 export function planHomes(on: HomeWriter, task: Task): Task {
   const { tx } = on;
   const data: ExpectedData[] = [];
+  const awaitsMirror = dataUses(task).some(({ labels }) => MIRROR_LABEL in labels);
   for (const name of writtenBy(tx, task)) {
     const before = copyOn(tx, name, task.nodeId) ?? newCopy(on, name, task.nodeId);
     if (before.state === 'home') {
@@ -92,7 +95,7 @@ export function planHomes(on: HomeWriter, task: Task): Task {
     const copy = planned.storage === 'local' ? withNextMark(on, name, planned, task) : planned;
     putCopy(tx, name, copy.nextMark === undefined ? copy : { ...copy, beganAt: tx.now });
     if (copy.nextMark !== undefined) {
-      data.push({ name, mark: copy.nextMark, accepts: 'any' });
+      data.push({ name, mark: copy.nextMark, accepts: 'any', ...(awaitsMirror && { awaitsMirror }) });
     }
   }
   data.push(...expectAtHomes(on, task));
@@ -117,7 +120,7 @@ function expectAtHomes(on: HomeWriter, task: Task): readonly ExpectedData[] {
     putCopy(on.tx, name, home);
     const expected = expectedAt(name, home);
     if (expected !== undefined) {
-      data.push(expected);
+      data.push(isOnMirror(on.tx, name, task.nodeId) ? { ...expected, awaitsMirror: true } : expected);
     }
   }
   return data;

@@ -1,8 +1,11 @@
 // Knows what else holds the data of a home, a backup or a copy on another node, and which copies hold nothing of their own.
+import type { Id } from '../../shared/model/meta.ts';
 import { isSameMark } from '../../shared/model/volumes/mark.ts';
+import type { Mirror } from '../../shared/model/volumes/mirror.ts';
 import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../shared/model/volumes/volume.ts';
 import type { ReadView, WriteTransaction } from '../store/api.ts';
 import type { VolumePlaces } from '../store/volume_places.ts';
+import { mirrorOf } from '../mirrors/records.ts';
 import { isNodeAway } from './absent_nodes.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { lineageOf } from './marks.ts';
@@ -22,6 +25,11 @@ export function recordOf(view: ReadView, name: string, { nodeId }: Site): CopyRe
     .find(({ copy }) => copy.nodeId === nodeId);
 }
 
+/** The mirror of a volume of this name whose second node this is. */
+export function mirrorOn(view: ReadView, name: string, nodeId: Id): Mirror | undefined {
+  return view.byName('mirror', name).find(({ mirror }) => mirror?.nodeId === nodeId);
+}
+
 /** The other nodes of the cluster with a copy that is nobody's home. The one that was left last comes first. */
 export function sparesOf({ view, places }: SpareSources, name: string, home: Site): readonly Site[] {
   // Another service may have data of its own under this name.
@@ -37,8 +45,11 @@ export function sparesOf({ view, places }: SpareSources, name: string, home: Sit
     .sort((a, b) => b.meta.updatedAt - a.meta.updatedAt)
     .map(({ copy }) => copy.nodeId);
   const reported = isFolder(name) ? [] : [...(places?.nodesWith(name) ?? [])];
+  // A task cannot start on a disk of a mirror. Only a promotion opens it.
+  const disks = view.byName('mirror', name).flatMap(({ mirror, former }) => [mirror, ...former]);
   return [...left, ...reported.filter((nodeId) => copyOn(view, name, nodeId) === undefined)]
     .filter((nodeId) => nodeId !== home.nodeId && view.get('node', nodeId) !== undefined)
+    .filter((nodeId) => disks.every((disk) => disk?.nodeId !== nodeId))
     .map((nodeId) => siteOf(view, nodeId));
 }
 
@@ -61,7 +72,8 @@ export function outlivesNode(sources: SpareSources, record: CopyRecord): boolean
   return (
     copy.state === 'home' &&
     copy.storage === 'local' &&
-    (lastBackupOf(sources.view, record) !== undefined ||
+    (mirrorOf(sources.view, spec.name, copy.nodeId)?.mirror !== undefined ||
+      lastBackupOf(sources.view, record) !== undefined ||
       sparesOf(sources, spec.name, copy).length > 0 ||
       namesakeWith(sources, spec.name, copy) !== undefined)
   );

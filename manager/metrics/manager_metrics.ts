@@ -8,18 +8,22 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ManagerMetricsService } from '../../shared/protocol/figures.ts';
 import type { Dispatcher } from '../dispatcher/dispatcher.ts';
+import { listMirrors } from '../mirrors/overview.ts';
 import type { RaftStatus } from '../raft/api.ts';
 import type { Commit } from '../store/api.ts';
 import type { ReplicatedStore } from '../store/store.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
 import { clusterMetrics } from './cluster_metrics.ts';
 import { backupMetrics } from './backup_metrics.ts';
 import { certificateMetrics } from './certificate_metrics.ts';
+import { mirrorMetrics } from './mirror_metrics.ts';
 
 const TABLES = ['node', 'service', 'task', 'network', 'secret', 'config'] as const;
 
 export interface ManagerMetricsDependencies {
   readonly clock: Clock;
   readonly store: ReplicatedStore;
+  readonly volumes: VolumePlaces;
   readonly dispatcher: Pick<Dispatcher, 'sessions'>;
   readonly raftStatus: () => RaftStatus;
   readonly isLeader: () => boolean;
@@ -52,7 +56,7 @@ export class ManagerMetrics implements ManagerMetricsService {
   }
 
   async read(): Promise<string> {
-    const { clock, store, dispatcher, raftStatus, isLeader } = this.dependencies;
+    const { clock, store, volumes, dispatcher, raftStatus, isLeader } = this.dependencies;
     const { placed, waitedMs, lostNodes } = this.counts;
     const objects = Object.fromEntries(TABLES.map((table) => [table, store.view.count(table)]));
     const queued = [...dispatcher.sessions.values()].reduce((sum, { queue }) => sum + queue.size, 0);
@@ -69,6 +73,7 @@ export class ManagerMetrics implements ManagerMetricsService {
       isLeader() ? await inSlices(clock, clusterMetrics(store, this.failures)) : '',
       isLeader() ? await inSlices(clock, backupMetrics(store.view, clock.now())) : '',
       isLeader() ? await inSlices(clock, certificateMetrics(store.view)) : '',
+      isLeader() ? mirrorMetrics(listMirrors({ view: store.view, places: volumes })) : '',
     ].join('');
   }
 

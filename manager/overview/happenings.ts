@@ -8,6 +8,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
 import { replicaName, waitsBegunBy } from '../advice/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
+import { mirrorTurns, turnWords } from '../advice/mirror_news.ts';
 import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 
 export type Happening = Omit<Moment, 'Serial' | 'Time'>;
@@ -63,6 +64,13 @@ function ofChangedObject(view: ReadView, change: StoreChange): readonly Happenin
     }
     case 'task':
       return change.action === 'update' ? taskEnd(view, change.previous, change.object) : [];
+    case 'mirror':
+      return mirrorTurns(view, change).map((turn) => {
+        const { text, isFault } = turnWords(turn);
+        const { id, spec } = turn.service;
+        const words = { ...fault(text), Fault: isFault };
+        return { Kind: 'service', ID: id, Name: spec.name, Service: spec.name, ...words };
+      });
     case 'alerting':
       return change.action === 'create' && change.object.kind === 'message'
         ? alertTurn(view, change.object.message)

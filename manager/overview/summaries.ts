@@ -20,6 +20,7 @@ import { isUpToDate } from '../control/calls/tasks.ts';
 import { dataWaitOf } from '../advice/waiters.ts';
 import type { ReadView } from '../store/api.ts';
 import { backupsOfService, leftOutOfService } from '../backup/status/backups.ts';
+import { mirrorsOfService } from '../advice/mirror_news.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */
@@ -69,6 +70,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
   const { policy } = readPolicy(spec);
   const backups = backupsOfService(view, service);
   const leftOut = leftOutOfService(view, service).slice(0, MAX_LEFT_OUT);
+  const mirrors = mirrorsOfService(view, service);
   const addresses = new Map([
     ...spec.task.networks.map(({ target }) => [target, ''] as const),
     ...(endpoint?.virtualIps ?? [])
@@ -99,6 +101,7 @@ export function summarizeService(view: ReadView, service: Service): ServiceSumma
     Constraints: spec.task.placement?.constraints ?? [],
     ...(backups.length > 0 && { Backups: backups }),
     ...(leftOut.length > 0 && { LeftOut: leftOut }),
+    ...(mirrors.length > 0 && { Mirrors: mirrors }),
   };
 }
 

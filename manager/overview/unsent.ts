@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import { tasksOfTurnedNode } from '../advice/waiters.ts';
 import type { Commit, Store, TableName } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
+import { servicesOfMirror } from '../advice/mirror_news.ts';
 
 const SHOWN = ['node', 'network', 'service', 'task'] as const;
 export type ShownTable = (typeof SHOWN)[number];
@@ -47,6 +48,11 @@ export class Unsent {
         for (const service of this.store.view.byName('service', writer.service)) {
           this.changed.set(service.id, 'service');
         }
+      }
+      for (const service of change.table === 'mirror'
+        ? servicesOfMirror(this.store.view, change.object)
+        : []) {
+        this.changed.set(service.id, 'service');
       }
       // A service counts its tasks, and a task says whether it has its service's spec.
       if (change.table === 'task' && change.object.serviceId !== '') {

@@ -20,6 +20,9 @@ import { type Destination, isSomewhere } from '../homes/destination.ts';
 import { restoreWaitMs } from '../homes/marks.ts';
 import { copyOn } from '../homes/records.ts';
 import { moveHold } from '../data_moves/plan/move_hold.ts';
+import { drbdProblem } from '../mirrors/fitness.ts';
+import { mirrorOf } from '../mirrors/records.ts';
+import { hasMirrorLabel, wantsMirror } from '../mirrors/labels.ts';
 import { choiceText, foundWaitText, homeWaitText } from '../advice/waiters.ts';
 import type { Findings } from '../store/path_survey.ts';
 import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
@@ -183,15 +186,20 @@ export class HomePlacement {
     const { view, resources } = this.on;
     const avoided = new Set(data.flatMap((one) => one.avoided.map(({ nodeId }) => nodeId)));
     const services = group.serviceIds.flatMap((id) => view.get('service', id) ?? []);
+    const isMirrored = wantsMirror(task) || services.some(({ spec }) => hasMirrorLabel(spec));
     if (
       among === undefined &&
       avoided.size + folders.length === 0 &&
+      !isMirrored &&
       services.every(({ id }) => id === task.serviceId)
     ) {
       return { kind: 'anywhere' };
     }
     const near = new Set(group.near);
     const wishes: readonly ((entry: NodeEntry) => boolean)[] = [
+      ({ node }) => !isMirrored || drbdProblem(node) === undefined,
+      // The disk may have been made for a task that was replaced before its start.
+      ({ node }) => data.some(({ name }) => mirrorOf(view, name, node.id)),
       (entry) => entry.penalty(this.demand, this.now) === 0,
       ({ node }) => services.every(({ spec }) => suitsTask(spec.task, node)),
       ({ node }) => near.has(node.id),

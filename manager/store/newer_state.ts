@@ -25,6 +25,9 @@ export function excludesEarlierManagers(view: ReadView): boolean {
  * As the leader, it would serve protected domains to everybody, and lose the keys of ACME.
  */
 export function featureSince120(view: ReadView): Feature | undefined {
+  if (view.count('mirror') > 0) {
+    return 'mirrors';
+  }
   const specs = view.servicesWithDomains().flatMap(({ spec, previousSpec = spec }) => [spec, previousSpec]);
   const labels = clusterOf(view)?.spec.labels ?? {};
   if (specs.some(isProtected) || labels[ACME_LABELS.dns] || labels[ACME_LABELS.bindingId]) {

@@ -4,6 +4,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { MoveProgress } from '../../shared/model/volumes/data_move.ts';
 import { MAX_TOLD_VOLUMES, type NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { MarkReports } from './mark_reports.ts';
+import { MirrorReports } from './mirror_reports.ts';
 import { PathSurvey } from './path_survey.ts';
 
 export class VolumePlaces {
@@ -16,6 +17,7 @@ export class VolumePlaces {
   readonly progress = new Map<Id, MoveProgress>();
   readonly paths = new PathSurvey((nodeId) => this.tell(nodeId));
   readonly marks = new MarkReports((nodeId) => this.tell(nodeId));
+  readonly mirrors = new MirrorReports();
 
   /** @param volumes all volumes of the node; undefined for an old agent that does not report them */
   replace(nodeId: Id, volumes: readonly NodeVolume[] | undefined): void {

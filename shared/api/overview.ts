@@ -1,6 +1,7 @@
 // The JSON of `GET /skein/overview`: the cluster in short, and then its changes. The manager writes it and the web page reads it.
 // It leaves out environments, arguments, labels of services and credentials, because they may hold secrets.
 // Times are epoch milliseconds.
+import type { MirrorState } from '../model/volumes/mirror.ts';
 import type { DataBackup, LeftOutData } from './backups.ts';
 import type { DomainList } from './domain_list.ts';
 
@@ -61,6 +62,17 @@ export interface ServiceSummary {
   readonly Backups?: readonly DataBackup[];
   /** What it writes besides, and no backup saves. */
   readonly LeftOut?: readonly LeftOutData[];
+  readonly Mirrors?: readonly MirrorSummary[];
+}
+
+/** What the store has. Only the leader knows how far a copy has come. */
+export interface MirrorSummary {
+  readonly Names: readonly string[];
+  readonly Home: string;
+  /** Empty while no node is chosen. */
+  readonly Mirror: string;
+  readonly State: MirrorState;
+  readonly BehindSince?: number;
 }
 
 export interface TaskSummary {

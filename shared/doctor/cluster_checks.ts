@@ -10,6 +10,7 @@ import { isTerminal, type Task } from '../model/task.ts';
 import { taskSpecOf } from '../model/task_spec.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import type { LoneImage } from '../protocol/images.ts';
+import type { ListedMirror } from '../protocol/mirrors.ts';
 import { absence } from '../task_volumes.ts';
 import { shellWord } from '../text.ts';
 import type { ChannelView } from '../protocol/alerts.ts';
@@ -21,6 +22,7 @@ import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, START_DAEMON } from './finding.ts';
 import { checkLoneImages } from './image_checks.ts';
+import { checkMirrors } from './mirror_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import type { Release } from '../model/stack.ts';
@@ -50,6 +52,8 @@ export interface ClusterState {
   readonly grants?: readonly Grant[];
   /** Absent under a leader of an earlier release. */
   readonly loneImages?: readonly LoneImage[] | undefined;
+  /** Absent under a leader of an earlier release. */
+  readonly mirrors?: readonly ListedMirror[] | undefined;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -62,6 +66,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
     ...checkSharing(cluster.copies ?? []),
+    ...checkMirrors(cluster.mirrors ?? [], cluster.copies ?? []),
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkDomains(cluster.domains ?? NO_DOMAINS),
     ...checkMemory(cluster),

@@ -19,6 +19,7 @@ export type Check =
   | 'kernel'
   | 'managers'
   | 'memory'
+  | 'mirrors'
   | 'nodes'
   | 'ports'
   | 'services'

@@ -76,6 +76,8 @@ const FEATURES = [
   // A node that lists it fetches the second copy of an image when the leader says so. A manager keeps which
   // nodes run their own image for their processor.
   'image-copies',
+  // Records of mirrors. A node that lists it takes orders for their disks, if it has DRBD.
+  'mirrors',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

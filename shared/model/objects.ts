@@ -11,6 +11,7 @@ import type { Config, Secret } from './secret.ts';
 import type { Service } from './service.ts';
 import type { Release, Stack } from './stack.ts';
 import type { Task } from './task.ts';
+import type { Mirror } from './volumes/mirror.ts';
 import type { Volume } from './volumes/volume.ts';
 
 export interface ModelObjects {
@@ -29,6 +30,7 @@ export interface ModelObjects {
   readonly stack: Stack;
   readonly release: Release;
   readonly access: Access;
+  readonly mirror: Mirror;
 }
 
 export type TableName = keyof ModelObjects;
@@ -50,4 +52,5 @@ export const TABLE_NAMES = [
   'stack',
   'release',
   'access',
+  'mirror',
 ] as const satisfies readonly TableName[];

@@ -3,6 +3,7 @@ import type { Id, Meta } from './meta.ts';
 import type { Rollout } from './stack.ts';
 import type { BackupDetails, RestoreDetails } from './volumes/backup_work.ts';
 import type { MoveWork } from './volumes/data_move.ts';
+import type { MirrorWork } from './volumes/mirror.ts';
 
 export type OperationState = 'waiting' | 'running' | 'done' | 'failed' | 'cancelled';
 
@@ -37,7 +38,8 @@ export type OperationDetails =
   | { readonly kind: 'move'; readonly move: MoveWork }
   | { readonly kind: 'rollout'; readonly rollout: Rollout }
   | { readonly kind: 'backup'; readonly backup: BackupDetails }
-  | { readonly kind: 'restore'; readonly restore: RestoreDetails };
+  | { readonly kind: 'restore'; readonly restore: RestoreDetails }
+  | { readonly kind: 'mirror'; readonly mirror: MirrorWork };
 
 export type Operation = OperationBase & OperationDetails;
 export type OperationKind = Operation['kind'];
@@ -70,6 +72,8 @@ export function phaseOf(details: OperationDetails): string {
       return details.backup.phase;
     case 'restore':
       return details.restore.latestAt === 0 ? 'choosing' : 'restoring';
+    case 'mirror':
+      return details.mirror.phase;
   }
 }
 

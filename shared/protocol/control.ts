@@ -18,6 +18,7 @@ import type {
   MoveDataRequest,
   ReleaseDataRequest,
 } from './data.ts';
+import type { ListedMirror, MirrorAnswer, MirrorRequest, PromoteRequest } from './mirrors.ts';
 import type { CancelOperationRequest, GetOperationRequest, OperationView } from './operations.ts';
 import type { CallContext } from './peer.ts';
 import type {
@@ -153,6 +154,10 @@ export interface ControlService {
   listDataMoves(context: CallContext): Promise<DataMoves>;
   /** @param request names one of the move's volumes */
   cancelDataMove(request: CancelOperationRequest, context: CallContext): Promise<void>;
+
+  listMirrors(context: CallContext): Promise<readonly ListedMirror[]>;
+  changeMirror(request: MirrorRequest, context: CallContext): Promise<MirrorAnswer>;
+  promoteMirror(request: PromoteRequest, context: CallContext): Promise<MirrorAnswer>;
 
   listOperations(context: CallContext): Promise<readonly OperationView[]>;
   getOperation(request: GetOperationRequest, context: CallContext): Promise<OperationView>;

@@ -1,12 +1,22 @@
 // Where the cluster's data is, as operators see and change it.
 import type { Id } from '../model/meta.ts';
 import type { DataMove, MoveProgress } from '../model/volumes/data_move.ts';
+import type { MirrorFacts } from './mirrors.ts';
 import type { CallContext } from './peer.ts';
 
 /** One thing that a person can do about data. */
 export interface Way {
-  /** `return` and `move` keep all data. `restore`, `dump` and `copy` lose the latest writes. `remove` is for a left copy. */
-  readonly kind: 'return' | 'move' | 'restore' | 'dump' | 'copy' | 'choose' | 'give-up' | 'remove';
+  /** `return` and `move` keep all data. `promote` may lose the latest writes, and `restore`, `dump` and `copy` do. `remove` is for a left copy. */
+  readonly kind:
+    | 'return'
+    | 'move'
+    | 'promote'
+    | 'restore'
+    | 'dump'
+    | 'copy'
+    | 'choose'
+    | 'give-up'
+    | 'remove';
   /** A clause in the imperative, which has the commands. */
   readonly text: string;
   /** For a shell on a manager, in order. `NODE` is for the person to fill in. None if no command of skein does it. */
@@ -18,8 +28,8 @@ export interface DataCopy {
   readonly name: string;
   readonly nodeId: Id;
   readonly hostname: string;
-  /** `copy`: the node reports it, and the store has no record. `shared`: its files are on a server. */
-  readonly state: 'home' | 'planned' | 'left' | 'shared' | 'copy';
+  /** `copy`: the node reports it, and the store has no record. `shared`: its files are on a server. `mirror`: the second node of one. */
+  readonly state: 'home' | 'planned' | 'left' | 'shared' | 'copy' | 'mirror';
   /** `down`, `drained`, `paused` or `removed`. Empty while the node takes tasks. */
   readonly absence: string;
   /** Names of the services that use this copy. */
@@ -36,6 +46,10 @@ export interface DataCopy {
   readonly outlivesNode?: true;
   /** Sentences about second copies of a program that write data of this name. Absent: there are none. */
   readonly sharing?: readonly string[];
+  /** On the home and on the second node of a mirror. */
+  readonly mirror?: MirrorFacts;
+  /** Why its group lacks the mirror of its label. It continues the name. Only the group's first volume has it. */
+  readonly unmetLabel?: string;
 }
 
 export interface DataList {

@@ -1,6 +1,7 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { listedMirror, mirrorFacts } from '../../test/support/arbitraries/mirrors.ts';
 import * as model from '../../test/support/arbitraries/objects.ts';
 import * as protocol from '../../test/support/arbitraries/protocols.ts';
 import { listedTask } from '../../test/support/arbitraries/siblings.ts';
@@ -36,6 +37,7 @@ const dataMoves = record({
   ),
   notes: values.texts,
 });
+const mirrorAnswer = record({ operationId: values.text, notes: values.texts });
 const operationView = record({
   ...model.operationFields,
   kind: fc.constantFrom('move'),
@@ -72,16 +74,20 @@ const submission = {
   wish: model.rolloutWish,
   timeoutMs: values.count,
 };
-const dataCopy = record({
+const copyFields = {
   name: values.text,
   nodeId: values.id,
   hostname: values.text,
-  state: fc.constantFrom('home', 'planned', 'left', 'shared', 'copy'),
+  state: fc.constantFrom('home', 'planned', 'left', 'shared', 'copy', 'mirror'),
   absence: values.text,
   users: values.texts,
   replicas: values.texts,
   apart: values.texts,
-});
+};
+const dataCopy = fc.oneof(
+  record(copyFields),
+  record({ ...copyFields, mirror: mirrorFacts, unmetLabel: values.text }),
+);
 const dryRun = record({
   spec: model.serviceSpec,
   warnings: values.texts,
@@ -173,6 +179,20 @@ const control: Cases<typeof controlMethods> = {
   ],
   listDataMoves: [nothing, dataMoves],
   cancelDataMove: [record({ ref: values.text, author: values.text }), done],
+  listMirrors: [nothing, list(listedMirror)],
+  changeMirror: [
+    record({
+      name: values.text,
+      from: values.text,
+      sizeBytes: fc.maxSafeNat(),
+      node: values.text,
+      isEnd: fc.boolean(),
+      isForced: fc.boolean(),
+      author: values.text,
+    }),
+    mirrorAnswer,
+  ],
+  promoteMirror: [record({ name: values.text, node: values.text, dryRun: fc.boolean() }), mirrorAnswer],
   listOperations: [nothing, list(operationView)],
   getOperation: [record({ ref: values.text, after: values.text }), operationView],
   cancelOperation: [record({ ref: values.text, author: values.text }), done],

@@ -210,6 +210,23 @@ describe('data and domains', () => {
     await refused('POST /skein/backups/dump', { Names: [name] });
   });
 
+  it.for(NAMES)('does not mirror or promote %s', async (name) => {
+    await refused('POST /skein/mirrors', { Name: name, SizeBytes: 2 ** 30 });
+    await refused('POST /skein/mirrors', { Name: name, Off: true, Force: true });
+    await refused('POST /skein/mirrors/promote', { Name: name });
+    await refused('POST /skein/mirrors/promote?dryRun=1', { Name: name });
+  });
+
+  it('may ask for a mirror of its own volume, and learns what the cluster lacks', async () => {
+    const asked = bed.must('ci', 'POST /skein/mirrors', { Name: 'shop_data', SizeBytes: 2 ** 30 });
+    await expect(asked).rejects.toThrow('a mirror needs three managers');
+  });
+
+  it('is told that the label of a mirror does nothing on a new volume', async () => {
+    const volume = { Name: 'shop_new', Labels: { 'skein.mirror': '1g' } };
+    await expect(bed.must('ci', 'POST /volumes/create', volume)).rejects.toThrow('skein volume mirror');
+  });
+
   it('moves and releases its own volumes', async () => {
     await bed.must('ci', 'POST /skein/volumes/moves', { Name: 'shop_data', To: 'h2' });
     await bed.must('ci', 'DELETE /skein/volumes/moves/shop_data');

@@ -85,6 +85,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'swarm join-token': ['worker'],
   'swarm update': [],
   'volume create': ['v2'],
+  'volume mirror': ['v2'],
   'volume move': ['v2', 'h2'],
   'volume release': ['v2'],
   'volume restore': ['v2'],
@@ -231,6 +232,7 @@ const COMPANIONS: Readonly<Record<string, readonly string[]>> = {
 
 /** Lines that fit no rule. */
 const LINES: Readonly<Record<string, readonly string[]>> = {
+  'volume mirror --size': ['--size=1g', 'v2'],
   'build --platform': ['--platform=linux', '-'],
   'builder build --platform': ['--platform=linux', '-'],
   'image build --platform': ['--platform=linux', '-'],

@@ -175,6 +175,8 @@ export class DataScene extends OperatedLoops {
       }
       case 'volume release':
         return this.api.releaseData({ names, node, dryRun: false }, CONTEXT);
+      case 'volume promote':
+        return this.api.promoteMirror({ name: last, node, dryRun: false }, CONTEXT);
       case 'backup now':
         return this.backUp(...dataJobs(this.store.view).flatMap((job) => job.names));
       case 'volume restore':

@@ -13,11 +13,25 @@ const GROUND = [
 /** Files that every part of the node's networking may use. */
 const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'worker/network/coalescer.ts'];
 
+/** The files of `manager/mirrors` that only decide. Its loops are closed to the other parts. */
+const MIRROR_RULES = [
+  'begin',
+  'decide',
+  'fitness',
+  'hand_over',
+  'labels',
+  'next_record',
+  'overview',
+  'promote',
+  'records',
+].map((name) => `manager/mirrors/${name}.ts`);
+
 /** The pure rules about users' data, which the manager's loops share. Each has a row that orders them. */
 const DATA_RULES = [
   'manager/homes',
   'manager/backup/status',
   'manager/data_moves/plan',
+  ...MIRROR_RULES,
   'manager/advice',
   'manager/operations/move_records.ts',
 ];
@@ -78,6 +92,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared/memo.ts',
     'shared/model/networks/cidr.ts',
     'shared/model/networks/domain_rules.ts',
+    'shared/model/volumes/mirror.ts',
+    'shared/model/volumes/volume_options.ts',
   ],
   'shared/doctor': ['shared'],
   'shared/logging': ['shared'],
@@ -88,17 +104,31 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/raft': ['shared'],
   'manager/store': ['shared', 'manager/raft/api.ts'],
   'manager/operations': ['shared', 'manager/store'],
-  'manager/homes': ['shared', 'manager/operations/move_records.ts', 'manager/store'],
+  'manager/homes': [
+    'shared',
+    'manager/mirrors/records.ts',
+    'manager/operations/move_records.ts',
+    'manager/store',
+  ],
   'manager/backup/status': ['shared', 'manager/homes', 'manager/store'],
   'manager/advice/words': ['shared', 'manager/homes', 'manager/store'],
   'manager/data_moves/plan': [
     'shared',
     'manager/advice/words',
     'manager/homes',
+    'manager/mirrors/records.ts',
     'manager/operations',
     'manager/store',
   ],
-  'manager/advice': ['shared', ...DATA_RULES, 'manager/store'],
+  'manager/mirrors': [
+    'shared',
+    'manager/channels',
+    'manager/data_moves/plan',
+    'manager/homes',
+    'manager/operations',
+    'manager/store',
+  ],
+  'manager/advice': ['shared', ...DATA_RULES, 'manager/operations/records.ts', 'manager/store'],
   'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
   'manager/stacks': ['shared', 'manager/store'],
   'manager/rollouts': ['shared', 'manager/control', 'manager/operations', 'manager/stacks', 'manager/store'],

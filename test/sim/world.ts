@@ -61,6 +61,11 @@ export type Rule =
   | 'backups-last'
   | 'no-needless-wait'
   | 'safe-advice'
+  // Checked by `mirrors/servers.ts` and `mirrors/evening.ts`.
+  | 'home-has-writes'
+  | 'one-writer'
+  | 'mirror-heals'
+  | 'outlives-host'
   // Checked by `life_checks.ts`.
   | 'job-once'
   | 'one-run-a-time'
@@ -97,6 +102,8 @@ export class World {
   nanoCpusOfTask: (() => number) | undefined;
   /** The outside world of a manager's alerts. While it is unset, managers send none. */
   alerting: ((nodeId: string, clock: Clock) => SimulatedAlerting) | undefined;
+  /** How a manager reaches the mirrored disks of nodes. While it is unset, no node has DRBD. */
+  mirrorSteps: ((nodeId: string, clock: Clock) => PartsDependencies['mirrorSteps']) | undefined;
   readonly seed: number;
   now = 0;
   /** Whether nodes list the features of this release. */

@@ -28,6 +28,7 @@ import { PortTable } from '../parts/port_table.tsx';
 import { TaskTable } from '../parts/task_table.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
 import { BackupTable } from '../parts/backups.tsx';
+import { MirrorTable } from '../parts/mirrors.tsx';
 
 const ENDS_AT_FIRST = 5;
 
@@ -105,6 +106,7 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         </div>
         <div>
           <BackupTable service={service} />
+          <MirrorTable service={service} />
           <Settings service={service} />
           <Events of={ID} past={past} />
         </div>

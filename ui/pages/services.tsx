@@ -12,6 +12,7 @@ import { Empty, Heading, Section, Table } from '../parts/layout.tsx';
 import { ServiceLink, Status } from '../parts/marks.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
 import { BackupMark } from '../parts/backups.tsx';
+import { MirrorMark } from '../parts/mirrors.tsx';
 
 function useServices() {
   const { cluster } = useWorld();
@@ -102,6 +103,7 @@ function ServiceTable({ services }: { readonly services: readonly ServiceSummary
                   </div>
                 )}
                 <BackupMark service={service} />
+                <MirrorMark service={service} />
               </>
             ),
           ],

@@ -97,7 +97,7 @@ export type TaskEvent =
   /** More of the image has arrived. */
   | { readonly kind: 'progressed'; readonly message: string }
   /** Its data is missing, older or another. An empty reason: the data is there now. */
-  | { readonly kind: 'awaits-data'; readonly reason: string }
+  | { readonly kind: 'awaits-data'; readonly reason: string; readonly isPassing?: boolean }
   | { readonly kind: 'prepared'; readonly hasData?: boolean }
   | { readonly kind: 'claimed' }
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }

@@ -257,8 +257,8 @@ export class TaskRunner {
   private async prepare(): Promise<void> {
     const { marks } = this.dependencies;
     // First of all, because a mount creates a volume or folder that is missing.
-    await marks.awaitData(this.current.data ?? [], this.preparing.signal, (reason) =>
-      this.dispatch({ kind: 'awaits-data', reason }),
+    await marks.awaitData(this.current.data ?? [], this.preparing.signal, (reason, isPassing) =>
+      this.dispatch({ kind: 'awaits-data', reason, isPassing }),
     );
     const { ports, health, warnings } = await prepareTask(
       this.dependencies,

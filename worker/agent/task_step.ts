@@ -1,6 +1,7 @@
 // The life of one task on its node as a pure machine: an event comes in, the next stage and the work to do come out. It
 // decides every step and every time limit. task_runner.ts does the work and reports the results as events.
 import {
+  PASSING_WAIT,
   CONTAINER_LOST,
   isTerminal,
   type TaskState,
@@ -101,7 +102,10 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
     case 'progressed':
       return { machine, actions: [report('preparing', event.message)] };
     case 'awaits-data':
-      return { machine, actions: [dataReport(event.reason)] };
+      return {
+        machine,
+        actions: [dataReport(event.reason, event.isPassing ? PASSING_WAIT : WAITS_FOR_DATA)],
+      };
     case 'prepared':
       return afterPrepare({ ...machine, hasData: event.hasData === true });
     case 'claimed':
@@ -410,10 +414,10 @@ function report(state: TaskState, message: string): TaskAction {
   return { kind: 'report', state, message, error: '' };
 }
 
-function dataReport(reason: string): TaskAction {
+function dataReport(reason: string, errorCode: string): TaskAction {
   return reason === ''
     ? report('preparing', 'found its data')
-    : { kind: 'report', state: 'preparing', message: 'preparing', error: reason, errorCode: WAITS_FOR_DATA };
+    : { kind: 'report', state: 'preparing', message: 'preparing', error: reason, errorCode };
 }
 
 function failureOf({ error, errorCode }: Failure): Failure {

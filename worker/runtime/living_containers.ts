@@ -191,6 +191,11 @@ export class LivingContainers {
    * @param options of `ps`, apart by blanks. Empty: `-ef`
    * @throws SkeinError `bad-ps-options`, `ps-failed`, `runtime-missing`
    */
+  async pids(id: string): Promise<readonly number[]> {
+    const { host, states } = this.dependencies;
+    return processesIn(host, states.require(id).cgroupsPath);
+  }
+
   async processes(id: string, options: string): Promise<ProcessList> {
     const { clock, host, states } = this.dependencies;
     const pids = await processesIn(host, states.require(id).cgroupsPath);

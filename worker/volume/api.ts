@@ -28,6 +28,8 @@ export interface LocalVolume {
   readonly isWritten?: true;
   /** Its plugin has listed it, and nobody has asked this node for it. */
   readonly isFound?: true;
+  /** Id of the mirror on whose disk its files are. They are at the mountpoint only while this node is the home. */
+  readonly mirror?: string;
 }
 
 export interface CreateVolume {

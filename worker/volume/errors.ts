@@ -184,3 +184,11 @@ function hintFor({ type, data }: VolumeFileSystem, code: string): string {
       return '';
   }
 }
+
+export function mirrorNotOpen(name: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'mirror-not-open',
+    `volume ${name} is on a mirrored disk that is not open on this node now: see \`skein doctor\` on a manager`,
+  );
+}

@@ -16,7 +16,7 @@ import { untilAborted } from '../../shared/async/until_aborted.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
-import { mountsBelow } from '../kernel/mounts/mount_table.ts';
+import { mountedOf, mountsBelow } from '../kernel/mounts/mount_table.ts';
 import { liveTreeSize } from '../kernel/files/tree_size.ts';
 import {
   ANONYMOUS_LABEL,
@@ -27,6 +27,7 @@ import {
 } from './api.ts';
 import {
   badVolume,
+  mirrorNotOpen,
   volumeDiffers,
   volumeInUse,
   volumeNotFound,
@@ -34,14 +35,15 @@ import {
   volumeOfOtherDriver,
 } from './errors.ts';
 import { fill } from './fill.ts';
-import { isKept } from './marks/kept.ts';
 import { Mounter } from './mounter.ts';
 import { withPinnedPlace } from './pinned_place.ts';
 import { PluginParts } from './plugins/plugin_parts.ts';
 import { PluginWatch } from './plugins/plugin_watch.ts';
+import { pruneVolumes } from './prune.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
+import { VolumeUsers } from './volume_users.ts';
 import { freeProject, limitSize } from './size_limit.ts';
 import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
 
@@ -65,6 +67,13 @@ export interface LocalVolumesDependencies {
   readonly newMounter?: () => Pick<Mounter, 'mount' | 'unmount'>;
 }
 
+/** Both run in the volume's turn, and only for a volume that no container uses. */
+export interface MirrorHooks {
+  beforeRemoval(volume: LocalVolume): Promise<void>;
+  /** @returns the record of a plain volume with the same files */
+  copyOut(volume: LocalVolume): Promise<VolumeDefinition>;
+}
+
 export interface LocalVolumesOptions {
   readonly root: string;
   /** Where plugins make themselves known. Absent: nowhere. */
@@ -81,15 +90,13 @@ export class LocalVolumes {
   private readonly directory: string;
   private readonly records: VolumeRecords;
   private readonly mounts: VolumeMounts;
-  /** Names of the volumes that each living container sees. */
-  private readonly seen = new Map<string, Set<string>>();
-  /** Holders of each volume in use. */
-  private readonly holders = new Map<string, Set<string>>();
+  private readonly users = new VolumeUsers();
   private readonly definitions = new Turns();
   private readonly copies = new Turns();
   /** Two volumes that chose a project at the same time would share one limit. */
   private readonly projects = new WorkQueue();
   private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
+  private mirrors: MirrorHooks | undefined;
   private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
   private afterInstall: (volume: LocalVolume) => Promise<void> = async () => undefined;
 
@@ -111,7 +118,7 @@ export class LocalVolumes {
       plugins: this.plugins,
       records: this.records,
       definitions: this.definitions,
-      dropUnused: async (name) => (this.holders.has(name) ? undefined : this.drop(name)),
+      dropUnused: async (name) => (this.users.isHeld(name) ? undefined : this.drop(name)),
       onFound: () => this.changed(),
       onCreated: (volume) => this.created(volume),
     });
@@ -126,11 +133,7 @@ export class LocalVolumes {
   async takeUp(living: readonly VolumeUser[]): Promise<void> {
     const volumes = await this.records.all();
     await this.mounts.takeUp(volumes, living);
-    for (const { id, sources } of living) {
-      const isSeen = ({ mountpoint }: LocalVolume): boolean =>
-        sources.some((source) => `${source}/`.startsWith(`${mountpoint}/`));
-      this.seen.set(id, new Set(volumes.filter(isSeen).map(({ name }) => name)));
-    }
+    this.users.takeUp(volumes, living);
     await this.records.removeAbandoned(this.clock.now());
     await this.records.finishRemovals();
   }
@@ -197,12 +200,7 @@ export class LocalVolumes {
       }
       await this.records.rename(await this.records.put({ ...volume, labels }), name);
       await syncDirectory(this.directory);
-      this.holders.delete(anonymous);
-      for (const names of this.seen.values()) {
-        if (names.delete(anonymous)) {
-          names.add(name);
-        }
-      }
+      this.users.rename(anonymous, name);
       this.changed();
     });
   }
@@ -228,6 +226,28 @@ export class LocalVolumes {
       }
       return volume !== undefined;
     });
+  }
+
+  /**
+   * Changes a volume in its turn, so no container mounts it meanwhile.
+   * @param change gives its next record, or undefined to keep it. `gone` forgets it, and is no person's removal
+   */
+  rewrite(
+    name: string,
+    change: (volume: LocalVolume) => Promise<VolumeDefinition | 'gone' | undefined>,
+  ): Promise<void> {
+    return this.definitions.run(name, async () => {
+      const volume = await this.records.get(name);
+      const next = volume && (await change(volume));
+      if (volume !== undefined && next !== undefined) {
+        await (next === 'gone' ? this.records.remove(name) : this.records.save(next, volume.usedAt));
+        this.changed();
+      }
+    });
+  }
+
+  useMirrors(mirrors: MirrorHooks): void {
+    this.mirrors = mirrors;
   }
 
   /** Names the work that follows each removal, before anybody hears of it. */
@@ -269,7 +289,13 @@ export class LocalVolumes {
   install(id: string, name: string): Promise<string> {
     const aside = asideName(name, id);
     return this.definitions.run(name, async () => {
-      if ((await this.records.get(name))?.arrivedBy !== id) {
+      const old = await this.records.get(name);
+      if (old?.arrivedBy !== id) {
+        if (old?.mirror !== undefined && this.mirrors !== undefined && this.runningOn(name).length === 0) {
+          // Without its mark no task starts on it, while the leader still takes it for mirrored.
+          const { note: _, ...plain } = await this.mirrors.copyOut(old);
+          await this.records.save({ ...plain, isWritten: true }, old.usedAt);
+        }
         const users = [...(await mountsBelow(join(this.directory, name))), ...this.runningOn(name)];
         if (users.length > 0) {
           throw volumeNotReplaced(name, users);
@@ -287,7 +313,7 @@ export class LocalVolumes {
 
   /** The containers that have the volume mounted. */
   runningOn(name: string): readonly string[] {
-    return [...this.seen].filter(([, names]) => names.has(name)).map(([container]) => container);
+    return this.users.runningOn(name);
   }
 
   /** Bytes of its files. Undefined for a volume with a file system of its own, which may be another machine's. */
@@ -295,33 +321,15 @@ export class LocalVolumes {
     return planOf(volume).fileSystem === undefined ? liveTreeSize(volume.mountpoint, signal) : undefined;
   }
 
-  /** Removes the local volumes that nobody holds and `chosen` accepts, unless they have the data of a service. */
   async prune(chosen: (volume: LocalVolume) => boolean, signal: AbortSignal): Promise<PrunedVolumes> {
-    const unused = (await this.list()).filter(
-      (volume) => volume.driver === LOCAL_DRIVER && !this.holders.has(volume.name) && chosen(volume),
-    );
-    const names: string[] = [];
-    let reclaimedBytes = 0;
-    for (const volume of unused.filter((one) => !isKept(one))) {
-      signal.throwIfAborted();
-      const { name } = volume;
-      const bytes = (await this.sizeOf(volume)) ?? 0;
-      // A container may use it by now, or have used it.
-      const now = await this.find(name);
-      if (now?.driver === LOCAL_DRIVER && !isKept(now) && !this.holders.has(name)) {
-        await this.remove(name);
-        names.push(name);
-        reclaimedBytes += bytes;
-      }
-    }
-    this.emit(pruneEvent('volume', reclaimedBytes));
-    return { names, reclaimedBytes, kept: unused.filter(isKept).map(({ name }) => name) };
+    const pruned = await pruneVolumes(this, chosen, signal);
+    this.emit(pruneEvent('volume', pruned.reclaimedBytes));
+    return pruned;
   }
 
   /** Marks the volume as used by `holder`, so that it cannot be removed. */
   hold(name: string, holder: string): void {
-    const holders = this.holders.get(name) ?? new Set();
-    this.holders.set(name, holders.add(holder));
+    this.users.hold(name, holder);
     this.noteUse(name);
   }
 
@@ -329,13 +337,8 @@ export class LocalVolumes {
   async release(holder: string): Promise<void> {
     this.sideWork.release(holder);
     await this.unmount(holder);
-    for (const [name, holders] of this.holders) {
-      if (holders.delete(holder)) {
-        this.noteUse(name);
-      }
-      if (holders.size === 0) {
-        this.holders.delete(name);
-      }
+    for (const name of this.users.release(holder)) {
+      this.noteUse(name);
     }
   }
 
@@ -346,7 +349,7 @@ export class LocalVolumes {
   }
 
   holdersOf(name: string): readonly string[] {
-    return [...(this.holders.get(name) ?? [])];
+    return this.users.holdersOf(name);
   }
 
   /**
@@ -361,21 +364,30 @@ export class LocalVolumes {
     shown: EventAttributes = {},
   ): Promise<void> {
     const { fileSystem } = planOf(volume);
-    if (fileSystem !== undefined) {
+    const { name, mountpoint } = volume;
+    if (fileSystem === undefined) {
+      // Its files may be on their way to a mirrored disk, or off it.
+      await this.definitions.run(name, async () => {
+        if (
+          (await this.records.get(name))?.mirror !== undefined &&
+          (await mountedOf([mountpoint])).size === 0
+        ) {
+          throw mirrorNotOpen(name);
+        }
+        this.users.see(name, container);
+      });
+    } else {
       signal.throwIfAborted();
       await untilAborted(this.mounts.join(volume, fileSystem, container), signal);
+      this.users.see(name, container);
     }
-    const names = this.seen.get(container) ?? new Set();
-    this.seen.set(container, names.add(volume.name));
     this.emitOf(volume, 'mount', { ...shown, container: shownId(container) });
   }
 
   /** Ends the mounts of a container that has ended. It may still hold its volumes. */
   async unmount(container: string): Promise<void> {
     await this.mounts.leave(container);
-    const names = this.seen.get(container) ?? [];
-    this.seen.delete(container);
-    for (const name of names) {
+    for (const name of this.users.unsee(container)) {
       const driver = (await this.records.get(name))?.driver ?? LOCAL_DRIVER;
       this.emitOf({ name, driver }, 'unmount', { container: shownId(container) });
     }
@@ -445,6 +457,9 @@ export class LocalVolumes {
   /** Runs in the volume's turn. */
   private async drop(name: string): Promise<void> {
     const volume = await this.inspect(name);
+    if (!this.users.isHeld(name)) {
+      await this.mirrors?.beforeRemoval(volume);
+    }
     await this.requireUnused(name);
     await this.records.remove(name);
     await this.afterRemoval(volume).catch((error: unknown) =>
@@ -518,6 +533,9 @@ export class LocalVolumes {
     const { name } = volume;
     const before = planOf(volume);
     const next = planOf(request);
+    if (volume.mirror !== undefined) {
+      throw volumeDiffers(name, 'has a mirror');
+    }
     if (before.fileSystem === undefined && next.fileSystem === undefined) {
       return this.write({ ...volume, options: request.options });
     }
@@ -525,7 +543,7 @@ export class LocalVolumes {
       throw volumeDiffers(name, 'has its data here');
     }
     const polling = { clock: this.clock, everyMs: RELEASE_POLL_MS, limitMs: RELEASE_WAIT_MS };
-    await poll(polling, () => (this.holders.has(name) ? undefined : true));
+    await poll(polling, () => (this.users.isHeld(name) ? undefined : true));
     const users = this.holdersOf(name);
     if (users.length > 0) {
       throw volumeDiffers(name, `is in use by ${users.join(', ')}`);

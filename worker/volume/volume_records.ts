@@ -24,7 +24,16 @@ const ABANDONED_MS = 30 * 86_400_000;
 
 export type VolumeDefinition = Pick<
   LocalVolume,
-  'name' | 'labels' | 'options' | 'createdAt' | 'project' | 'arrivedBy' | 'note' | 'isWritten' | 'isFound'
+  | 'name'
+  | 'labels'
+  | 'options'
+  | 'createdAt'
+  | 'project'
+  | 'arrivedBy'
+  | 'note'
+  | 'isWritten'
+  | 'isFound'
+  | 'mirror'
 > & { readonly driver?: string };
 
 export class VolumeRecords {
@@ -99,9 +108,9 @@ export class VolumeRecords {
 
   /** Saves the record of a volume whose directory exists. */
   async save(record: VolumeDefinition, usedAt: number): Promise<LocalVolume> {
-    const { name, labels, options, createdAt, project, arrivedBy, note, isWritten, isFound } = record;
+    const { name, labels, options, createdAt, project, arrivedBy, note, isWritten, isFound, mirror } = record;
     const driver = pluginOf(record.driver);
-    const fields = { driver, labels, options, createdAt, project, arrivedBy, isWritten, isFound };
+    const fields = { driver, labels, options, createdAt, project, arrivedBy, isWritten, isFound, mirror };
     const meta = JSON.stringify({ ...fields, note: note && { ...note, name } });
     await writeDurably(join(this.directory, name, META), meta);
     const volume = this.volumeOf(record, usedAt);
@@ -292,7 +301,7 @@ export async function readIfThere(path: string): Promise<string | undefined> {
 function parseMeta(name: string, text: string): VolumeDefinition {
   const value: unknown = JSON.parse(text);
   const fields: Record<string, unknown> = typeof value === 'object' && value !== null ? { ...value } : {};
-  const { driver, createdAt, project, arrivedBy } = fields;
+  const { driver, createdAt, project, arrivedBy, mirror } = fields;
   const note = readNote(fields['note']);
   const isOwnNote = strings(fields['note'])['name'] === name;
   return {
@@ -304,6 +313,7 @@ function parseMeta(name: string, text: string): VolumeDefinition {
     ...(fields['isFound'] === true && { isFound: true }),
     ...(typeof project === 'number' && { project }),
     ...(typeof arrivedBy === 'string' && { arrivedBy }),
+    ...(typeof mirror === 'string' && { mirror }),
     ...(note && isOwnNote && { note }),
     ...((fields['isWritten'] === true || (note && !isOwnNote)) && { isWritten: true }),
   };

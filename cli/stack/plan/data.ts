@@ -6,6 +6,7 @@ import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
 import { dataMounts, groupBy, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
 import { imageText } from './difference.ts';
+import { type LabelledData, labelledBytes, mirrorChange } from './mirrors.ts';
 import type { Change } from './order.ts';
 
 /** The plan looks for the volumes of so many replicas. */
@@ -19,6 +20,8 @@ export interface DataPlace {
   readonly users: readonly string[];
   readonly nodes: readonly string[];
   readonly where: string;
+  /** What the deploy does to its mirror, if anything. */
+  readonly mirror: string | undefined;
 }
 
 interface Use {
@@ -40,7 +43,7 @@ export function dataPlaces(
     ({ Name }) => Name,
   );
   const shared = new Set(copies.filter(({ State }) => State === 'shared').map(({ Name }) => Name));
-  return [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
+  const found = [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
     const slots = name.includes('{{') ? Math.max(1, writer?.spec.Mode?.Replicated?.Replicas ?? 1) : 1;
     const all = Array.from(
@@ -63,8 +66,11 @@ export function dataPlaces(
       users: [...new Set(users.map(({ spec }) => spec.Name))],
       nodes,
       where: nodes.length > 0 ? `on ${nodes.join(', ')}` : `${outlook(writer, shared.has(name))}${caveat}`,
+      labelled: { bytes: labelledBytes(users.map(({ mount }) => mount)), homes } satisfies LabelledData,
     };
   });
+  const all = found.map(({ labelled }) => labelled);
+  return found.map(({ labelled, ...place }) => ({ ...place, mirror: mirrorChange(labelled, all) }));
 }
 
 function outlook(use: Use, isShared: boolean): string {

@@ -63,11 +63,12 @@ export function planJson(plan: Plan): object {
   return {
     Stack: plan.stack,
     Objects: entriesOf(plan),
-    Data: plan.data.map(({ name, path, users, nodes }) => ({
+    Data: plan.data.map(({ name, path, users, nodes, mirror }) => ({
       Name: name,
       Path: path,
       Services: users,
       Nodes: nodes,
+      Mirror: mirror,
     })),
     Files: plan.files.map(({ path, hostname, removed, replaced }) => ({
       Path: path,
@@ -102,6 +103,12 @@ export function planLines(plan: Plan, width: number): readonly string[] {
     ...lines,
     ...(kept.length === 0 ? [] : wrapped(`unchanged: ${kept.join(', ')}`, width, `  ${SIGNS.keep} `)),
     ...dataLines(plan.stack, plan.data, width),
+    ...section(
+      'Mirrors:',
+      plan.data.flatMap(({ name, mirror }) => (mirror ? `${name}: ${mirror}` : [])),
+      '*',
+      width,
+    ),
     ...section('Writable folders:', [...plan.files.map(changeText), ...asideTexts(plan.files)], '*', width),
     ...section('Gaps:', gapsOf(plan), '*', width),
   ];

@@ -164,6 +164,10 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /skein/volumes/moves': deploy('manager'),
   'DELETE /skein/volumes/moves/:name': deploy('manager'),
   'POST /skein/volumes/sizes': ADMIN,
+  'GET /skein/mirrors': view('cluster'),
+  'POST /skein/mirrors': deploy('manager'),
+  'POST /skein/mirrors/promote': deploy('manager'),
+  'POST /skein/mirrors/steps': ADMIN,
   'POST /skein/volumes/steps/:id': ADMIN,
   'GET /skein/volumes/steps/:id/pipe': ADMIN,
 

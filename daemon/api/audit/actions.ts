@@ -8,7 +8,7 @@ export interface Route {
 }
 
 const CHANGES_NOTHING =
-  /^\/skein\/(?:audit|backups\/list|doctor|dry-run|logs|network\/check|volumes\/sizes)|\/(?:wait|resize)$/;
+  /^\/skein\/(?:audit|backups\/list|doctor|dry-run|logs|mirrors\/steps|network\/check|volumes\/sizes)|\/(?:wait|resize)$/;
 /** Steps of an `exec` or a build, which has its own line. A login only asks a registry. */
 const STEPS = /^\/(?:exec\/|session$|auth$|build\/cancel$|skein\/build\/agents\/)/;
 /** Reads that reach into a container, or that hand out a key. */
@@ -43,6 +43,8 @@ const ACTIONS: Readonly<Record<string, string>> = {
   'POST /skein/backups/restore': 'volume restore',
   'POST /skein/volumes/moves': 'volume move',
   'DELETE /skein/volumes/moves/:name': 'volume move cancel',
+  'POST /skein/mirrors': 'volume mirror',
+  'POST /skein/mirrors/promote': 'volume promote',
   'DELETE /skein/services/:id/rebalance': 'service rebalance cancel',
   'PUT /volumes/:name': 'volume update',
   'PUT /skein/node/volumes/:name': 'volume update',

@@ -44,7 +44,7 @@ export function actionIn(call: Call): string {
 
 /** Other routes ignore the parameter, so no call can hide by it. */
 export function isTrial({ path, query }: Call): boolean {
-  return path === '/skein/volumes/release' && query.boolean('dryRun');
+  return ['/skein/volumes/release', '/skein/mirrors/promote'].includes(path) && query.boolean('dryRun');
 }
 
 /** All that the call names, as the client wrote it. */
@@ -74,6 +74,11 @@ export function detailOf({ path, query, body }: Call, answer: unknown): string {
       return query.boolean('underWay') ? 'the removal is under way' : '';
     case '/skein/volumes/moves':
       return texts(['to', fieldOf(body, 'To')]).join(' ');
+    case '/skein/mirrors':
+      return ['Off', 'Force']
+        .filter((name) => fieldOf(body, name) === true)
+        .join(' ')
+        .toLowerCase();
     case '/skein/stacks/:name/rollouts': {
       const number = fieldOf(answer, 'Release');
       const [cause, changes] = ['Cause', 'Changes'].map((name) => fieldOf(fieldOf(body, 'Release'), name));

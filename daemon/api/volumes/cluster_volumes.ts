@@ -16,6 +16,7 @@ import { ownCopies } from '../access/own_data.ts';
 import { askNode } from '../remote/ask_node.ts';
 import { body, callContext, Query } from '../request.ts';
 import { nameOldLeader } from '../swarm/advice.ts';
+import { writeMirrorFacts } from './mirrors.ts';
 import { removeVolume } from './remove_volume.ts';
 import type { VolumeBackend } from './volumes.ts';
 
@@ -91,7 +92,9 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
   /** A node that is away, late or of an earlier release leaves its sizes unknown. */
   async function sizesOf(copies: readonly DataCopy[], signal: AbortSignal) {
     const byNode = new Map<string, DataCopy[]>(copies.map(({ nodeId }) => [nodeId, []]));
-    for (const copy of copies.filter((one) => !isAway(one) && one.state !== 'shared')) {
+    for (const copy of copies.filter(
+      (one) => !isAway(one) && one.state !== 'shared' && one.state !== 'mirror',
+    )) {
       byNode.get(copy.nodeId)?.push(copy);
     }
     const sizes = new Map<DataCopy, number | undefined>();
@@ -135,5 +138,6 @@ function writeCopy(copy: DataCopy, size = UNKNOWN_SIZE): object {
       Ways: copy.ways.map(({ kind, text, commands }) => ({ Kind: kind, Text: text, Commands: commands })),
     }),
     ...(copy.outlivesNode && { OutlivesNode: true }),
+    ...(copy.mirror && { Mirror: writeMirrorFacts(copy.mirror) }),
   };
 }

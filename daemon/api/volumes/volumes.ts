@@ -7,6 +7,7 @@ import { isKept } from '../../../worker/volume/marks/kept.ts';
 import { judgeNewVolume } from '../access/intents.ts';
 import type { ClusterBackend } from '../backend.ts';
 import { awaitReport, twinWarnings } from './empty_twins.ts';
+import { refuseMirrorLabel } from './mirrors.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
 import { removeVolume } from './remove_volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
@@ -39,6 +40,7 @@ export function volumeRoutes(
     const asked = readVolume(body(request, 'VolumeCreateOptions'), () =>
       Buffer.from(random.bytes(NAME_BYTES)).toString('hex'),
     );
+    refuseMirrorLabel(asked.name, asked.labels);
     await judgeNewVolume(node, reply, asked, () => volumes.find(asked.name));
     const made = await volumes.create(asked);
     const { signal } = callContext(reply);

@@ -12,6 +12,8 @@ import {
   type Cargo,
   cargoOf,
   isHome,
+  mirrorOfMove,
+  mirrorProblem,
   sourceProblem,
   stopProblem,
   targetProblem,
@@ -148,8 +150,13 @@ export class DataMoveCalls {
       return problem;
     }
     let first: string | undefined;
-    for (const to of target === undefined ? candidates(tx, from) : [target]) {
-      const obstacle = targetProblem(tx, cargo, to) ?? downProblem(tx, to) ?? this.roomProblem(tx, cargo, to);
+    const only = target ?? mirrorOfMove(tx, { names, from })?.mirror;
+    for (const to of only === undefined ? candidates(tx, from) : [only]) {
+      const obstacle =
+        mirrorProblem(tx, { names, from, to }) ??
+        targetProblem(tx, cargo, to) ??
+        downProblem(tx, to) ??
+        this.roomProblem(tx, cargo, to);
       if (obstacle === undefined) {
         return beginMove(tx, newId(this.calls.random), { names, from, to }, author);
       }
@@ -180,7 +187,7 @@ export class DataMoveCalls {
   }
 }
 
-function homeOf(view: ReadView, name: string, node: string): Site {
+export function homeOf(view: ReadView, name: string, node: string): Site {
   const nodeId = node === '' ? undefined : resolve(view, 'node', node).id;
   const homes = bindingCopies(view, name).filter(
     (copy) => copy.state === 'home' && (node === '' || copy.nodeId === nodeId),

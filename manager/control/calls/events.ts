@@ -5,6 +5,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { ClusterEvent } from '../../../shared/protocol/control.ts';
 import { replicaName, waitsBegunBy } from '../../advice/waiters.ts';
+import { mirrorTurns } from '../../advice/mirror_news.ts';
 import type { Commit, ReadView, Store, StoreChange } from '../../store/api.ts';
 import { eventsLost } from '../errors.ts';
 
@@ -22,7 +23,12 @@ export function watchEvents(store: Store, signal: AbortSignal): AsyncIterable<Cl
       queue.fail(eventsLost());
       return;
     }
-    for (const told of [...eventsOf(event.commit), ...waitEvents(store.view, event.commit)]) {
+    const { commit } = event;
+    for (const told of [
+      ...eventsOf(commit),
+      ...waitEvents(store.view, commit),
+      ...mirrorEvents(store.view, commit),
+    ]) {
       queue.push(told);
     }
   });
@@ -84,6 +90,27 @@ function waitEvents(view: ReadView, { changes, time, version }: Commit): readonl
     });
 }
 
+/** A failover, and a mirror that becomes current or stops being so, are news of the services that write it. */
+function mirrorEvents(view: ReadView, { changes, time, version }: Commit): readonly ClusterEvent[] {
+  return changes
+    .flatMap((change) => mirrorTurns(view, change))
+    .map(({ service, before, after }) => {
+      const attributes = {
+        name: service.spec.name,
+        'mirror.volumes': after.names.join(','),
+        ...changed('mirror.home', before.home.hostname, after.home.hostname),
+        ...changed('mirror.state', before.state, after.state),
+      };
+      return {
+        type: 'service',
+        action: 'update',
+        actor: { id: service.id, attributes },
+        time,
+        index: version,
+      };
+    });
+}
+
 function factOf(
   change: StoreChange,
 ): { readonly type: ClusterEvent['type']; readonly attributes: Attributes } | undefined {
@@ -108,6 +135,7 @@ function factOf(
     case 'issuers':
     case 'access':
     case 'alerting':
+    case 'mirror':
     case 'operation':
     case 'stack':
     case 'release':

@@ -3,6 +3,7 @@ import { inSlices } from '../../../shared/async/slices.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { type Copy, dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
 import {
   type DataHome,
@@ -16,6 +17,7 @@ import {
   type ReleaseDataRequest,
 } from '../../../shared/protocol/data.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { shellWord } from '../../../shared/text.ts';
 import { keepingWays, removalWay, waysText } from '../../advice/advice.ts';
 import type { AdviceSources } from '../../advice/advice_case.ts';
 import { withAdvice } from '../../advice/advised_copies.ts';
@@ -23,7 +25,10 @@ import { absenceOf, inventory, replicasOf } from '../../advice/inventory.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
 import { outlook } from '../../advice/outlook.ts';
 import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../homes/records.ts';
+import { isNodeAway } from '../../homes/absent_nodes.ts';
+import { isOnMirror } from '../../mirrors/records.ts';
 import { releaseHome } from '../../homes/release.ts';
+import { mirrorOn } from '../../homes/spares.ts';
 import { awaitedHomes, replicaName } from '../../advice/waiters.ts';
 import { hostsText, listed } from '../../advice/words/waits.ts';
 import { isPinnedTo, siteOf } from '../../homes/whereabouts.ts';
@@ -119,6 +124,11 @@ function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly C
       );
     }
     const copy = chooseCopy(view, name, node);
+    if (copy.state === 'home' && isOnMirror(view, name, copy.nodeId) && !isNodeAway(view, copy.nodeId)) {
+      throw precondition(
+        `volume ${name} has a mirror: first remove its label ${MIRROR_LABEL}, or run \`skein volume mirror --off ${name}\``,
+      );
+    }
     return { name, copy, tasks: dependants(view, name, copy) };
   });
 }
@@ -137,6 +147,11 @@ function chooseCopy(view: ReadView, name: string, node: string): Copy {
   if (other !== undefined) {
     const where = node === '' ? hostsText(found) : listed(found.map((one) => one.nodeId));
     throw invalid(`${dataText(name)} is on ${where}: choose one with --node`);
+  }
+  if (copy.state === 'left' && mirrorOn(view, name, copy.nodeId) !== undefined) {
+    throw precondition(
+      `${copy.hostname} keeps the mirror of ${dataText(name)}: choose another node with \`skein volume mirror --node NODE ${shellWord(name)}\``,
+    );
   }
   if (copy.state === 'left' && !isFolder(name) && !isAway({ absence: absenceOf(view, copy.nodeId) })) {
     throw precondition(

@@ -8,6 +8,7 @@ import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Rebalance } from '../../../shared/model/service_progress.ts';
 import type { Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { beginSwaps } from '../../mirrors/begin.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner, PlacementAdvisor } from '../call_runner.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';
@@ -47,7 +48,11 @@ export class MoveCalls {
     { ref, withinMs }: Reference & { readonly withinMs: number },
     context: CallContext,
   ): Promise<Node> {
-    return this.calls.writeObject(context, 'node', (tx) => beginDrain(tx, ref, withinMs));
+    return this.calls.writeObject(context, 'node', (tx) => {
+      const nodeId = beginDrain(tx, ref, withinMs);
+      beginSwaps({ tx, random: this.calls.random }, nodeId);
+      return nodeId;
+    });
   }
 
   async rebalance(

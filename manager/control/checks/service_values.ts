@@ -32,6 +32,7 @@ import { composeKeyChecks } from './compose_keys.ts';
 import { containerLabelChecks } from './container_labels.ts';
 import { domainLabelChecks } from './domains.ts';
 import { policyCheck, privilegeCheck } from './privilege_policy.ts';
+import { mirrorLabelChecks } from './mirror_labels.ts';
 import { swapChecks } from './swap.ts';
 import { retentionLabels, retentionMistake } from '../../../shared/logging/log_retention.ts';
 
@@ -58,6 +59,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...autoscaleChecks(view),
     ...domainLabelChecks(view),
     mountDepth(view),
+    ...mirrorLabelChecks(view),
     checkParts(
       ({ task }) => wantedNames(reservationsOf(task)).map(nameKey),
       (name) => managerUpgradeProblem(view.managers(), 'wanted-names', `the generic resource ${name}`),

@@ -8,6 +8,9 @@ import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { MoveRoute } from '../../../shared/model/volumes/data_move.ts';
+import type { Mirror } from '../../../shared/model/volumes/mirror.ts';
+import { shellWord } from '../../../shared/text.ts';
+import { mirrorOf } from '../../mirrors/records.ts';
 import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../../store/api.ts';
 import {
@@ -115,12 +118,27 @@ export function constraintProblem(view: ReadView, tasks: readonly Task[], to: Si
     : `a constraint keeps ${listed(ofEachService.map(({ serviceName }) => serviceName))} from ${to.hostname}: run ${commandsText(commands)}`;
 }
 
+/** The mirror that has a volume of this move. */
+export function mirrorOfMove(view: ReadView, { names, from }: Omit<MoveRoute, 'to'>): Mirror | undefined {
+  return names.map((name) => mirrorOf(view, name, from.nodeId)).find(Boolean);
+}
+
+/** Mirrored volumes move only to their mirror. */
+export function mirrorProblem(view: ReadView, route: MoveRoute): string | undefined {
+  const record = mirrorOfMove(view, route);
+  return record === undefined || record.mirror?.nodeId === route.to.nodeId
+    ? undefined
+    : `its mirror is not on ${route.to.hostname}: first run \`skein volume mirror --node ${shellWord(route.to.hostname)} ${shellWord(record.names[0] ?? '')}\``;
+}
+
 /** Why a move that has begun cannot go on. */
 export function moveProblem(view: ReadView, { names, from, to }: MoveRoute): string | undefined {
   const cargo = cargoOf(view, names, from.nodeId);
   const added = cargo.names.find((name) => !names.includes(name));
   return added === undefined
-    ? (sourceProblem(view, cargo, from) ?? targetProblem(view, cargo, to))
+    ? (sourceProblem(view, cargo, from) ??
+        targetProblem(view, cargo, to) ??
+        mirrorProblem(view, { names, from, to }))
     : `its services now use ${dataText(added)} too: begin the move again`;
 }
 

@@ -102,6 +102,7 @@ export const INDEXES: TableIndexes = {
   release: {},
   access: {},
   alerting: {},
+  mirror: { name: ({ names, state }) => (state === 'ended' ? [] : names) },
   operation: { name: (operation) => (isSettled(operation) ? [] : [UNSETTLED]) },
 };
 

@@ -23,6 +23,7 @@ function emptyTables(): AllTables {
     issuers: new Table('issuers'),
     access: new Table('access'),
     alerting: new Table('alerting'),
+    mirror: new Table('mirror'),
     operation: new Table('operation'),
     stack: new Table('stack'),
     release: new Table('release'),

@@ -14,6 +14,7 @@ import type { Mount } from '../../model/container.ts';
 import { STACK_LABEL } from '../../model/dependency.ts';
 import type { Labels } from '../../model/meta.ts';
 import { BACKUP_LABEL, DUMP_LABEL, EXCLUDE_LABEL } from '../../model/volumes/backup.ts';
+import { MIRROR_LABEL } from '../../model/volumes/mirror.ts';
 import { SHARED_WRITES_LABEL, WAIT_LABEL } from '../../model/volumes/volume.ts';
 import {
   LOCAL_DRIVER,
@@ -64,7 +65,7 @@ export interface VolumeRequest {
 const volumeLabelsReach = byLabels({
   ...DATA_LABELS,
   ...allHarmless(FILES_LABEL, FILES_ONCE_LABEL, FILES_DATA_LABEL, FILES_REMOVE_LABEL, PROJECT_PATH_LABEL),
-  ...allHarmless(IMAGE_VOLUME_LABEL, EXTERNAL_LABEL),
+  ...allHarmless(IMAGE_VOLUME_LABEL, EXTERNAL_LABEL, MIRROR_LABEL),
   [STACK_LABEL]: namesOwnStack,
   [FILES_IMAGE_LABEL]: (image) =>
     image.startsWith(carrierName('')) && !image.includes('{{')

@@ -23,6 +23,8 @@ export interface ExpectedData {
    * `any`: the generation begins with this task, on whatever the node has or on a new volume, unless it has begun already.
    */
   readonly accepts: 'marked' | 'unmarked' | 'any';
+  /** The volume is on the disk of a mirror, or about to be made there. No other volume of that name counts. */
+  readonly awaitsMirror?: true;
 }
 
 /** How the data on a node differs from the data that was last written. */

@@ -129,7 +129,7 @@ export function hasNfsVersion(data: readonly string[]): boolean {
 }
 
 /** A size as Docker reads it: `10m`, `1.5GB`, `512KiB`; undefined when it is none. */
-function parseSize(text: string): number | undefined {
+export function parseSize(text: string): number | undefined {
   const [, digits = '', unit = ''] = /^(\d{1,15}(?:\.\d{1,9})?) ?([kmgtp]?)(?:i?b)?$/i.exec(text) ?? [];
   const bytes = Math.floor(Number(digits) * (UNITS[unit.toLowerCase()] ?? 1));
   return digits !== '' && Number.isSafeInteger(bytes) ? bytes : undefined;

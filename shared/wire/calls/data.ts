@@ -17,6 +17,7 @@ import type { WayKind__Output } from '../generated/skein/v1/WayKind.ts';
 import { messages } from '../messages.ts';
 import { bytesCodec } from '../schema.ts';
 import { decodeDataMove, encodeDataMove } from '../objects/data_move.ts';
+import { decodeMirrorFacts, encodeMirrorFacts } from './mirrors.ts';
 
 const states = enumCodec<DataState__Output, DataCopy['state']>()({
   DATA_STATE_UNSPECIFIED: undefined,
@@ -25,6 +26,7 @@ const states = enumCodec<DataState__Output, DataCopy['state']>()({
   DATA_STATE_LEFT: 'left',
   DATA_STATE_SHARED: 'shared',
   DATA_STATE_COPY: 'copy',
+  DATA_STATE_MIRROR: 'mirror',
 });
 
 const wayKinds = enumCodec<WayKind__Output, Way['kind']>()({
@@ -37,6 +39,7 @@ const wayKinds = enumCodec<WayKind__Output, Way['kind']>()({
   WAY_KIND_CHOOSE: 'choose',
   WAY_KIND_GIVE_UP: 'give-up',
   WAY_KIND_REMOVE: 'remove',
+  WAY_KIND_PROMOTE: 'promote',
 });
 
 export const listDataRequest = bytesCodec(
@@ -81,6 +84,8 @@ export const dataList = bytesCodec(
       ways: (copy.ways ?? []).map((way) => ({ ...way, kind: wayKinds.encode(way.kind) })),
       outlivesNode: copy.outlivesNode === true,
       sharing: [...(copy.sharing ?? [])],
+      mirror: copy.mirror && encodeMirrorFacts(copy.mirror),
+      unmetLabel: copy.unmetLabel,
     })),
     omitted,
   }),
@@ -104,6 +109,8 @@ export const dataList = bytesCodec(
       ...(copy.beganAtUs !== undefined && { beganAt: decodeTime(copy.beganAtUs, 'DataCopy.began_at') }),
       ...(copy.outlivesNode && { outlivesNode: true }),
       ...(copy.sharing.length > 0 && { sharing: copy.sharing }),
+      ...(copy.mirror && { mirror: decodeMirrorFacts(copy.mirror) }),
+      ...(copy.unmetLabel !== undefined && { unmetLabel: copy.unmetLabel }),
     })),
     omitted,
   }),

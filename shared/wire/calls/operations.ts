@@ -20,6 +20,7 @@ const kinds = enumCodec<OperationKind__Output, OperationKind>()({
   OPERATION_KIND_ROLLOUT: 'rollout',
   OPERATION_KIND_BACKUP: 'backup',
   OPERATION_KIND_RESTORE: 'restore',
+  OPERATION_KIND_MIRROR: 'mirror',
 });
 
 const partStates = enumCodec<PartState__Output, PartProgress['state']>()({

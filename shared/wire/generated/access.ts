@@ -37,6 +37,7 @@ import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaCo
 import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, CancelOperationRequest__Output as _skein_v1_CancelOperationRequest__Output } from './skein/v1/CancelOperationRequest.ts';
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { ChallengeRecord as _skein_v1_ChallengeRecord, ChallengeRecord__Output as _skein_v1_ChallengeRecord__Output } from './skein/v1/ChallengeRecord.ts';
+import type { ChangeMirrorRequest as _skein_v1_ChangeMirrorRequest, ChangeMirrorRequest__Output as _skein_v1_ChangeMirrorRequest__Output } from './skein/v1/ChangeMirrorRequest.ts';
 import type { ClosedPort as _skein_v1_ClosedPort, ClosedPort__Output as _skein_v1_ClosedPort__Output } from './skein/v1/ClosedPort.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
@@ -78,6 +79,7 @@ import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _s
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _skein_v1_FilterValues__Output } from './skein/v1/FilterValues.ts';
+import type { FormerMirrorNode as _skein_v1_FormerMirrorNode, FormerMirrorNode__Output as _skein_v1_FormerMirrorNode__Output } from './skein/v1/FormerMirrorNode.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GetOperationRequest as _skein_v1_GetOperationRequest, GetOperationRequest__Output as _skein_v1_GetOperationRequest__Output } from './skein/v1/GetOperationRequest.ts';
 import type { GetServiceRequest as _skein_v1_GetServiceRequest, GetServiceRequest__Output as _skein_v1_GetServiceRequest__Output } from './skein/v1/GetServiceRequest.ts';
@@ -86,6 +88,7 @@ import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
 import type { GrantSpec as _skein_v1_GrantSpec, GrantSpec__Output as _skein_v1_GrantSpec__Output } from './skein/v1/GrantSpec.ts';
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
+import type { HeldVolume as _skein_v1_HeldVolume, HeldVolume__Output as _skein_v1_HeldVolume__Output } from './skein/v1/HeldVolume.ts';
 import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { HomeBeforeRestore as _skein_v1_HomeBeforeRestore, HomeBeforeRestore__Output as _skein_v1_HomeBeforeRestore__Output } from './skein/v1/HomeBeforeRestore.ts';
 import type { ImagePin as _skein_v1_ImagePin, ImagePin__Output as _skein_v1_ImagePin__Output } from './skein/v1/ImagePin.ts';
@@ -107,6 +110,7 @@ import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServices
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from './skein/v1/ListServicesResponse.ts';
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from './skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from './skein/v1/ListTasksResponse.ts';
+import type { ListedMirror as _skein_v1_ListedMirror, ListedMirror__Output as _skein_v1_ListedMirror__Output } from './skein/v1/ListedMirror.ts';
 import type { ListedMove as _skein_v1_ListedMove, ListedMove__Output as _skein_v1_ListedMove__Output } from './skein/v1/ListedMove.ts';
 import type { ListedService as _skein_v1_ListedService, ListedService__Output as _skein_v1_ListedService__Output } from './skein/v1/ListedService.ts';
 import type { ListedTask as _skein_v1_ListedTask, ListedTask__Output as _skein_v1_ListedTask__Output } from './skein/v1/ListedTask.ts';
@@ -118,6 +122,13 @@ import type { ManagerClient as _skein_v1_ManagerClient, ManagerDefinition as _sk
 import type { ManagerState as _skein_v1_ManagerState, ManagerState__Output as _skein_v1_ManagerState__Output } from './skein/v1/ManagerState.ts';
 import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as _skein_v1_ManagerStatus__Output } from './skein/v1/ManagerStatus.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
+import type { Mirror as _skein_v1_Mirror, Mirror__Output as _skein_v1_Mirror__Output } from './skein/v1/Mirror.ts';
+import type { MirrorAnswer as _skein_v1_MirrorAnswer, MirrorAnswer__Output as _skein_v1_MirrorAnswer__Output } from './skein/v1/MirrorAnswer.ts';
+import type { MirrorFacts as _skein_v1_MirrorFacts, MirrorFacts__Output as _skein_v1_MirrorFacts__Output } from './skein/v1/MirrorFacts.ts';
+import type { MirrorList as _skein_v1_MirrorList, MirrorList__Output as _skein_v1_MirrorList__Output } from './skein/v1/MirrorList.ts';
+import type { MirrorNode as _skein_v1_MirrorNode, MirrorNode__Output as _skein_v1_MirrorNode__Output } from './skein/v1/MirrorNode.ts';
+import type { MirrorRisk as _skein_v1_MirrorRisk, MirrorRisk__Output as _skein_v1_MirrorRisk__Output } from './skein/v1/MirrorRisk.ts';
+import type { MirrorWork as _skein_v1_MirrorWork, MirrorWork__Output as _skein_v1_MirrorWork__Output } from './skein/v1/MirrorWork.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Output as _skein_v1_MoveDataRequest__Output } from './skein/v1/MoveDataRequest.ts';
@@ -155,6 +166,7 @@ import type { PlannedService as _skein_v1_PlannedService, PlannedService__Output
 import type { Platform as _skein_v1_Platform, Platform__Output as _skein_v1_Platform__Output } from './skein/v1/Platform.ts';
 import type { PortConfig as _skein_v1_PortConfig, PortConfig__Output as _skein_v1_PortConfig__Output } from './skein/v1/PortConfig.ts';
 import type { Privileges as _skein_v1_Privileges, Privileges__Output as _skein_v1_Privileges__Output } from './skein/v1/Privileges.ts';
+import type { PromoteMirrorRequest as _skein_v1_PromoteMirrorRequest, PromoteMirrorRequest__Output as _skein_v1_PromoteMirrorRequest__Output } from './skein/v1/PromoteMirrorRequest.ts';
 import type { RaftConfig as _skein_v1_RaftConfig, RaftConfig__Output as _skein_v1_RaftConfig__Output } from './skein/v1/RaftConfig.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from './skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from './skein/v1/RebalanceServiceRequest.ts';
@@ -280,6 +292,7 @@ export interface ProtoGrpcType {
       CancelOperationRequest: MessageTypeDefinition<_skein_v1_CancelOperationRequest, _skein_v1_CancelOperationRequest__Output>
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       ChallengeRecord: MessageTypeDefinition<_skein_v1_ChallengeRecord, _skein_v1_ChallengeRecord__Output>
+      ChangeMirrorRequest: MessageTypeDefinition<_skein_v1_ChangeMirrorRequest, _skein_v1_ChangeMirrorRequest__Output>
       ClosedPort: MessageTypeDefinition<_skein_v1_ClosedPort, _skein_v1_ClosedPort__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
@@ -330,6 +343,7 @@ export interface ProtoGrpcType {
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
+      FormerMirrorNode: MessageTypeDefinition<_skein_v1_FormerMirrorNode, _skein_v1_FormerMirrorNode__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GetOperationRequest: MessageTypeDefinition<_skein_v1_GetOperationRequest, _skein_v1_GetOperationRequest__Output>
       GetServiceRequest: MessageTypeDefinition<_skein_v1_GetServiceRequest, _skein_v1_GetServiceRequest__Output>
@@ -338,6 +352,7 @@ export interface ProtoGrpcType {
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
       GrantSpec: MessageTypeDefinition<_skein_v1_GrantSpec, _skein_v1_GrantSpec__Output>
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
+      HeldVolume: MessageTypeDefinition<_skein_v1_HeldVolume, _skein_v1_HeldVolume__Output>
       Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       HomeBeforeRestore: MessageTypeDefinition<_skein_v1_HomeBeforeRestore, _skein_v1_HomeBeforeRestore__Output>
       ImagePin: MessageTypeDefinition<_skein_v1_ImagePin, _skein_v1_ImagePin__Output>
@@ -359,6 +374,7 @@ export interface ProtoGrpcType {
       ListServicesResponse: MessageTypeDefinition<_skein_v1_ListServicesResponse, _skein_v1_ListServicesResponse__Output>
       ListTasksRequest: MessageTypeDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksRequest__Output>
       ListTasksResponse: MessageTypeDefinition<_skein_v1_ListTasksResponse, _skein_v1_ListTasksResponse__Output>
+      ListedMirror: MessageTypeDefinition<_skein_v1_ListedMirror, _skein_v1_ListedMirror__Output>
       ListedMove: MessageTypeDefinition<_skein_v1_ListedMove, _skein_v1_ListedMove__Output>
       ListedService: MessageTypeDefinition<_skein_v1_ListedService, _skein_v1_ListedService__Output>
       ListedTask: MessageTypeDefinition<_skein_v1_ListedTask, _skein_v1_ListedTask__Output>
@@ -370,6 +386,15 @@ export interface ProtoGrpcType {
       ManagerState: MessageTypeDefinition<_skein_v1_ManagerState, _skein_v1_ManagerState__Output>
       ManagerStatus: MessageTypeDefinition<_skein_v1_ManagerStatus, _skein_v1_ManagerStatus__Output>
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
+      Mirror: MessageTypeDefinition<_skein_v1_Mirror, _skein_v1_Mirror__Output>
+      MirrorAnswer: MessageTypeDefinition<_skein_v1_MirrorAnswer, _skein_v1_MirrorAnswer__Output>
+      MirrorFacts: MessageTypeDefinition<_skein_v1_MirrorFacts, _skein_v1_MirrorFacts__Output>
+      MirrorList: MessageTypeDefinition<_skein_v1_MirrorList, _skein_v1_MirrorList__Output>
+      MirrorNode: MessageTypeDefinition<_skein_v1_MirrorNode, _skein_v1_MirrorNode__Output>
+      MirrorPhase: EnumTypeDefinition
+      MirrorRisk: MessageTypeDefinition<_skein_v1_MirrorRisk, _skein_v1_MirrorRisk__Output>
+      MirrorState: EnumTypeDefinition
+      MirrorWork: MessageTypeDefinition<_skein_v1_MirrorWork, _skein_v1_MirrorWork__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition
@@ -420,6 +445,7 @@ export interface ProtoGrpcType {
       PortConfig: MessageTypeDefinition<_skein_v1_PortConfig, _skein_v1_PortConfig__Output>
       PortProtocol: EnumTypeDefinition
       Privileges: MessageTypeDefinition<_skein_v1_Privileges, _skein_v1_Privileges__Output>
+      PromoteMirrorRequest: MessageTypeDefinition<_skein_v1_PromoteMirrorRequest, _skein_v1_PromoteMirrorRequest__Output>
       PublishMode: EnumTypeDefinition
       RaftConfig: MessageTypeDefinition<_skein_v1_RaftConfig, _skein_v1_RaftConfig__Output>
       RaftReachability: EnumTypeDefinition

@@ -80,6 +80,7 @@ import type { FetchImageRequest as _skein_v1_FetchImageRequest, FetchImageReques
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FindImageRequest as _skein_v1_FindImageRequest, FindImageRequest__Output as _skein_v1_FindImageRequest__Output } from './skein/v1/FindImageRequest.ts';
 import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
+import type { FormerMirrorNode as _skein_v1_FormerMirrorNode, FormerMirrorNode__Output as _skein_v1_FormerMirrorNode__Output } from './skein/v1/FormerMirrorNode.ts';
 import type { GenericResource as _skein_v1_GenericResource, GenericResource__Output as _skein_v1_GenericResource__Output } from './skein/v1/GenericResource.ts';
 import type { GlobalJobMode as _skein_v1_GlobalJobMode, GlobalJobMode__Output as _skein_v1_GlobalJobMode__Output } from './skein/v1/GlobalJobMode.ts';
 import type { GlobalMode as _skein_v1_GlobalMode, GlobalMode__Output as _skein_v1_GlobalMode__Output } from './skein/v1/GlobalMode.ts';
@@ -87,6 +88,7 @@ import type { GrantSpec as _skein_v1_GrantSpec, GrantSpec__Output as _skein_v1_G
 import type { Healthcheck as _skein_v1_Healthcheck, Healthcheck__Output as _skein_v1_Healthcheck__Output } from './skein/v1/Healthcheck.ts';
 import type { HeartbeatAnswer as _skein_v1_HeartbeatAnswer, HeartbeatAnswer__Output as _skein_v1_HeartbeatAnswer__Output } from './skein/v1/HeartbeatAnswer.ts';
 import type { HeldView as _skein_v1_HeldView, HeldView__Output as _skein_v1_HeldView__Output } from './skein/v1/HeldView.ts';
+import type { HeldVolume as _skein_v1_HeldVolume, HeldVolume__Output as _skein_v1_HeldVolume__Output } from './skein/v1/HeldVolume.ts';
 import type { Hold as _skein_v1_Hold, Hold__Output as _skein_v1_Hold__Output } from './skein/v1/Hold.ts';
 import type { HomeBeforeRestore as _skein_v1_HomeBeforeRestore, HomeBeforeRestore__Output as _skein_v1_HomeBeforeRestore__Output } from './skein/v1/HomeBeforeRestore.ts';
 import type { ImageCatalogClient as _skein_v1_ImageCatalogClient, ImageCatalogDefinition as _skein_v1_ImageCatalogDefinition } from './skein/v1/ImageCatalog.ts';
@@ -120,6 +122,9 @@ import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as
 import type { MarkOrder as _skein_v1_MarkOrder, MarkOrder__Output as _skein_v1_MarkOrder__Output } from './skein/v1/MarkOrder.ts';
 import type { MarkOrders as _skein_v1_MarkOrders, MarkOrders__Output as _skein_v1_MarkOrders__Output } from './skein/v1/MarkOrders.ts';
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
+import type { Mirror as _skein_v1_Mirror, Mirror__Output as _skein_v1_Mirror__Output } from './skein/v1/Mirror.ts';
+import type { MirrorNode as _skein_v1_MirrorNode, MirrorNode__Output as _skein_v1_MirrorNode__Output } from './skein/v1/MirrorNode.ts';
+import type { MirrorWork as _skein_v1_MirrorWork, MirrorWork__Output as _skein_v1_MirrorWork__Output } from './skein/v1/MirrorWork.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from './skein/v1/MoveWork.ts';
@@ -325,6 +330,7 @@ export interface ProtoGrpcType {
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FindImageRequest: MessageTypeDefinition<_skein_v1_FindImageRequest, _skein_v1_FindImageRequest__Output>
       FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
+      FormerMirrorNode: MessageTypeDefinition<_skein_v1_FormerMirrorNode, _skein_v1_FormerMirrorNode__Output>
       GenericResource: MessageTypeDefinition<_skein_v1_GenericResource, _skein_v1_GenericResource__Output>
       GlobalJobMode: MessageTypeDefinition<_skein_v1_GlobalJobMode, _skein_v1_GlobalJobMode__Output>
       GlobalMode: MessageTypeDefinition<_skein_v1_GlobalMode, _skein_v1_GlobalMode__Output>
@@ -332,6 +338,7 @@ export interface ProtoGrpcType {
       Healthcheck: MessageTypeDefinition<_skein_v1_Healthcheck, _skein_v1_Healthcheck__Output>
       HeartbeatAnswer: MessageTypeDefinition<_skein_v1_HeartbeatAnswer, _skein_v1_HeartbeatAnswer__Output>
       HeldView: MessageTypeDefinition<_skein_v1_HeldView, _skein_v1_HeldView__Output>
+      HeldVolume: MessageTypeDefinition<_skein_v1_HeldVolume, _skein_v1_HeldVolume__Output>
       Hold: MessageTypeDefinition<_skein_v1_Hold, _skein_v1_Hold__Output>
       HomeBeforeRestore: MessageTypeDefinition<_skein_v1_HomeBeforeRestore, _skein_v1_HomeBeforeRestore__Output>
       ImageCatalog: SubtypeConstructor<typeof grpc.Client, _skein_v1_ImageCatalogClient> & { service: _skein_v1_ImageCatalogDefinition }
@@ -368,6 +375,11 @@ export interface ProtoGrpcType {
       MarkOrders: MessageTypeDefinition<_skein_v1_MarkOrders, _skein_v1_MarkOrders__Output>
       MarkState: EnumTypeDefinition
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
+      Mirror: MessageTypeDefinition<_skein_v1_Mirror, _skein_v1_Mirror__Output>
+      MirrorNode: MessageTypeDefinition<_skein_v1_MirrorNode, _skein_v1_MirrorNode__Output>
+      MirrorPhase: EnumTypeDefinition
+      MirrorState: EnumTypeDefinition
+      MirrorWork: MessageTypeDefinition<_skein_v1_MirrorWork, _skein_v1_MirrorWork__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition

@@ -44,6 +44,7 @@ import {
   releaseDataRequest,
 } from '../calls/data.ts';
 import { emptyResponse } from '../calls/empty.ts';
+import { changeMirrorRequest, mirrorAnswer, mirrorList, promoteMirrorRequest } from '../calls/mirrors.ts';
 import {
   cancelOperationRequest,
   getOperationRequest,
@@ -106,6 +107,10 @@ export const controlMethods: MethodTable<ControlService> = {
   moveData: control.unary('MoveData', moveDataRequest, dataMoves),
   listDataMoves: control.readWithoutRequest('ListDataMoves', dataMoves),
   cancelDataMove: control.unary('CancelDataMove', cancelOperationRequest, emptyResponse),
+
+  listMirrors: control.readWithoutRequest('ListMirrors', mirrorList),
+  changeMirror: control.unary('ChangeMirror', changeMirrorRequest, mirrorAnswer),
+  promoteMirror: control.unary('PromoteMirror', promoteMirrorRequest, mirrorAnswer),
 
   listOperations: control.readWithoutRequest('ListOperations', operationList),
   getOperation: control.read('GetOperation', getOperationRequest, operationView),

@@ -48,8 +48,13 @@ export function decodeMark(wire: DataMark__Output): DataMark {
   };
 }
 
-export function encodeExpected({ name, mark, accepts }: ExpectedData): Encoded<ExpectedData__Output> {
-  return { name, mark, accepts: acceptance.encode(accepts) };
+export function encodeExpected({
+  name,
+  mark,
+  accepts,
+  awaitsMirror,
+}: ExpectedData): Encoded<ExpectedData__Output> {
+  return { name, mark, accepts: acceptance.encode(accepts), awaitsMirror: awaitsMirror === true };
 }
 
 export function decodeExpected(wire: ExpectedData__Output): ExpectedData {
@@ -57,6 +62,7 @@ export function decodeExpected(wire: ExpectedData__Output): ExpectedData {
     name: nonEmpty(wire.name, 'ExpectedData.name'),
     mark: decodeMark(required(wire.mark, 'ExpectedData.mark')),
     accepts: acceptance.decode(wire.accepts, 'ExpectedData.accepts'),
+    ...(wire.awaitsMirror && { awaitsMirror: true }),
   };
 }
 

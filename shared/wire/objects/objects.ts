@@ -9,6 +9,7 @@ import { decodeCluster, encodeCluster } from './cluster.ts';
 import { malformed } from '../fields.ts';
 import type { StoreObject__Output } from '../generated/skein/v1/StoreObject.ts';
 import { messages } from '../messages.ts';
+import { decodeMirror, encodeMirror } from './mirror.ts';
 import { decodeNetwork, encodeNetwork } from './network.ts';
 import { decodeNode, encodeNode } from './node.ts';
 import { decodeOperation, encodeOperation } from './operation.ts';
@@ -42,6 +43,7 @@ const NONE: Encoded<StoreObject__Output> = {
   stack: undefined,
   release: undefined,
   access: undefined,
+  mirror: undefined,
   sibling: undefined,
 };
 
@@ -82,6 +84,7 @@ const CODECS: { readonly [Table in TableName]: ObjectCodec<ModelObjects[Table]> 
   stack: objectCodec('stack', messages.message('Stack'), encodeStack, decodeStack),
   release: objectCodec('release', messages.message('Release'), encodeRelease, decodeRelease),
   access: objectCodec('access', messages.message('Access'), encodeAccess, decodeAccess),
+  mirror: objectCodec('mirror', messages.message('Mirror'), encodeMirror, decodeMirror),
 };
 
 /** An object with the name of its table; `object` fits `table`. */

@@ -12,6 +12,7 @@ import {
 } from './backup_work.ts';
 import { decodeMoveWork, encodeMoveWork } from './data_move.ts';
 import { decodeMeta, encodeMeta } from './meta.ts';
+import { decodeMirrorWork, encodeMirrorWork } from './mirror.ts';
 import { decodeRollout, encodeRollout } from './rollout.ts';
 
 export const operationStates = enumCodec<OperationState__Output, OperationState>()({
@@ -42,6 +43,7 @@ export function encodeOperation(operation: Operation): Encoded<Operation__Output
     rollout: operation.kind === 'rollout' ? encodeRollout(operation.rollout) : undefined,
     backup: operation.kind === 'backup' ? encodeBackupDetails(operation.backup) : undefined,
     restore: operation.kind === 'restore' ? encodeRestoreDetails(operation.restore) : undefined,
+    mirror: operation.kind === 'mirror' ? encodeMirrorWork(operation.mirror) : undefined,
   };
 }
 
@@ -74,6 +76,8 @@ function decodeDetails(wire: Operation__Output): OperationDetails {
       return { kind: 'backup', backup: decodeBackupDetails(required(wire.backup, 'Operation.backup')) };
     case 'restore':
       return { kind: 'restore', restore: decodeRestoreDetails(required(wire.restore, 'Operation.restore')) };
+    case 'mirror':
+      return { kind: 'mirror', mirror: decodeMirrorWork(required(wire.mirror, 'Operation.mirror')) };
     default:
       throw malformed('Operation.variant', 'is missing');
   }

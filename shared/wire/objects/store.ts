@@ -40,6 +40,7 @@ const storeTable = enumCodec<StoreTable__Output, TableName>()({
   STORE_TABLE_CERTIFICATE: 'certificate',
   STORE_TABLE_ISSUERS: 'issuers',
   STORE_TABLE_ACCESS: 'access',
+  STORE_TABLE_MIRROR: 'mirror',
   STORE_TABLE_ALERTING: 'alerting',
   STORE_TABLE_OPERATION: 'operation',
   STORE_TABLE_STACK: 'stack',

@@ -4,7 +4,7 @@ set -e
 export PGDATA=/data/db
 if [ ! -e $PGDATA/PG_VERSION ]; then
   /postgres/bin/initdb --auth=trust --no-locale
-  echo 'host all all all trust' >>$PGDATA/pg_hba.conf
+  printf 'local all all trust\nhost all all all trust\n' | busybox dd of=$PGDATA/pg_hba.conf conv=fsync
   echo 'create table written (id integer primary key)' | /postgres/bin/postgres --single postgres
 fi
 exec /postgres/bin/postgres -h 0.0.0.0 -k /tmp

@@ -28,6 +28,7 @@ import { ContainerUsers, type PlainContainers } from './plain_containers.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Scope, World } from '../world.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
+import { MIRROR_PLUGIN } from '../../../shared/model/volumes/mirror.ts';
 
 export interface AgentDependencies {
   readonly scope: Scope;
@@ -148,7 +149,7 @@ export class AgentProcess {
       {
         nodeId,
         managers: managers.list,
-        description: describe(hostname, this.dependencies.world.hasFeatures),
+        description: describe(hostname, world),
         address: hostOf(place),
         vtepAddress: hostOf(place),
       },
@@ -248,7 +249,9 @@ function raise(text: string): never {
   throw new Error(text);
 }
 
-function describe(hostname: string, hasFeatures: boolean) {
+function describe(hostname: string, { hasFeatures, mirrorSteps }: World) {
   const plain = node({ id: hostname }).description ?? raise('no description');
-  return { ...plain, engine: { ...plain.engine, plugins: hasFeatures ? FEATURE_PLUGINS : [] } };
+  const { type, kernel, programs } = MIRROR_PLUGIN;
+  const drbd = mirrorSteps ? [kernel, programs].map((name) => ({ type, name })) : [];
+  return { ...plain, engine: { ...plain.engine, plugins: hasFeatures ? [...FEATURE_PLUGINS, ...drbd] : [] } };
 }

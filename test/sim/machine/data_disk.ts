@@ -12,6 +12,9 @@ export interface Files {
   note?: DataNote;
   isWritten?: true;
   arrivedBy?: string;
+  /** The id of the mirrored disk that has its rows. They show only while it is bound. */
+  mirror?: string;
+  isBound?: true;
 }
 
 export class DataDisk {

@@ -39,6 +39,7 @@ export class Machine {
   readonly data = new DataDisk();
   /** The rows that each move has brought. */
   readonly staged = new Map<string, Map<string, readonly number[]>>();
+  readonly powerListeners: (() => void)[] = [];
   /** The share of preparations and starts that fail. */
   failures = 0;
   private readonly onStart: (task: Task) => void;
@@ -61,6 +62,9 @@ export class Machine {
   powerLoss(): void {
     for (const kept of this.kept.values()) {
       kept.alive = false;
+    }
+    for (const listener of this.powerListeners) {
+      listener();
     }
   }
 

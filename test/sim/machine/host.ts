@@ -224,6 +224,7 @@ export class Host {
         moveSteps: (...move) =>
           simulatedSteps({ clock, random, reach: (nodeId) => this.reach(nodeId) }, ...move),
       }),
+      mirrorSteps: world.mirrorSteps?.(this.nodeId, clock),
       alerting: world.alerting?.(this.nodeId, clock),
       place: this.place,
       nodeId: this.nodeId,

@@ -81,6 +81,8 @@ export interface ManagerDependencies {
   readonly sendProbe?: SendProbe;
   /** Absent: this manager moves no volumes. */
   readonly moveSteps?: MoveDependencies['steps'];
+  /** Absent: this manager keeps no mirrors. */
+  readonly mirrorSteps?: PartsDependencies['mirrorSteps'];
   /** Absent: this manager sends no alerts. */
   readonly alerting?: SimulatedAlerting | undefined;
   readonly makeTransport: () => Transport;
@@ -126,6 +128,7 @@ export class ManagerProcess {
       // Half of the managers plan every service as a large one.
       wholePlanReplicas: random.next() < 0.5 ? 0 : undefined,
       moveSteps: dependencies.moveSteps,
+      mirrorSteps: dependencies.mirrorSteps,
       backupWork: (attempt, signal) => this.backupWork(attempt, signal),
       alerting: dependencies.alerting,
       compactLogTasks: COMPACT_LOG_TASKS,

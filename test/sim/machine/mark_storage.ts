@@ -1,8 +1,13 @@
 // Keeps the notes of `DataMarks` on a simulated machine, in the same places as `DiskMarkStorage`.
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
-import type { DataNote, DataSight, MarkStorage } from '../../../worker/volume/marks/api.ts';
+import {
+  type DataNote,
+  type DataSight,
+  type MarkStorage,
+  MIRRORED_PLACE,
+} from '../../../worker/volume/marks/api.ts';
 import { allNotes, noteOfVolume } from '../../../worker/volume/marks/volume_notes.ts';
-import type { DataDisk } from './data_disk.ts';
+import type { DataDisk, Files } from './data_disk.ts';
 
 export class SimMarkStorage implements MarkStorage {
   private readonly disk: DataDisk;
@@ -20,13 +25,14 @@ export class SimMarkStorage implements MarkStorage {
     const last = this.disk.noteFile.get(name);
     return {
       note: isFolder(name) ? last : noteOfVolume(files, last),
-      place: files && `${files.inode}`,
+      place: files && placeOf(files),
       arrival: this.disk.arrivals.get(name),
     };
   }
 
   async isEmpty(name: string): Promise<boolean> {
-    return this.disk.visible.get(name)?.rows.length === 0;
+    const files = this.disk.visible.get(name);
+    return files?.rows.length === 0 && files.mirror === undefined;
   }
 
   async write(name: string, { trouble, ...note }: DataNote): Promise<void> {
@@ -51,4 +57,8 @@ export class SimMarkStorage implements MarkStorage {
       files.isWritten = true;
     }
   }
+}
+
+function placeOf({ inode, mirror, isBound }: Files): string | undefined {
+  return mirror === undefined ? `${inode}` : isBound && MIRRORED_PLACE;
 }

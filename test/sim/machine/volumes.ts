@@ -46,6 +46,10 @@ export class Volumes implements VolumeSource {
     return () => undefined;
   }
 
+  noteChange(): void {
+    this.changed();
+  }
+
   /** Makes what is missing, as a mount does. */
   mount(task: Task): void {
     for (const { name } of dataUses(task)) {

@@ -1,4 +1,5 @@
 // A mutant is a defect that is put into the real code while a test runs, and taken out again.
+import type { MirrorStep } from '../mirrors/steps.ts';
 import type { Step } from '../operator/steps.ts';
 import type { SimulationOptions } from '../simulation.ts';
 import type { Rule } from '../world.ts';
@@ -15,6 +16,8 @@ export interface Mutant {
   readonly hasOperator?: true;
   /** The operator's steps, when few seeds have those that show the defect. */
   readonly steps?: readonly Step[];
+  /** The steps of a mirror's history that shows the defect. */
+  readonly mirrorSteps?: readonly MirrorStep[];
   /** Puts the defect in. Returns a function that takes it out. */
   readonly breakIt: () => () => void;
 }

@@ -2,6 +2,7 @@
 // it, the same history is fine. Histories change with the code. If a seed no longer shows the defect, the test
 // searches on from it and prints the new seed.
 import { expect, it } from 'vitest';
+import { mirrorHistory } from '../mirrors/history.ts';
 import { operate } from '../operator/history.ts';
 import { simulate } from '../simulation.ts';
 import type { Violation } from '../world.ts';
@@ -27,9 +28,12 @@ export function everyOneIsSeen(mutants: readonly Mutant[]): void {
 }
 
 async function violationOf(
-  { hasOperator, histories, steps }: Mutant,
+  { hasOperator, histories, steps, mirrorSteps }: Mutant,
   seed: number,
 ): Promise<Violation | undefined> {
+  if (mirrorSteps !== undefined) {
+    return (await mirrorHistory({ seed, steps: mirrorSteps })).violation;
+  }
   return (
     await (hasOperator
       ? operate({ seed, ...(steps && { steps }) })

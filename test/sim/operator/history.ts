@@ -67,10 +67,7 @@ export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
     await endDay(day);
     restMs = Math.round(world.now - begin);
   };
-  const violation = await run(simulation, ledger, work).then(
-    () => undefined,
-    (error: unknown) => (error instanceof Violation ? error : Promise.reject(error)),
-  );
+  const violation = await playOut(simulation, { everyMs: WRITE_MS, tick: () => ledger.write() }, work);
   const stats = {
     events: world.events,
     virtualMs: Math.round(world.now),
@@ -82,14 +79,36 @@ export async function operate({ seed, steps: given, onLine }: OperatorOptions) {
   return { seed, fingerprint: world.fingerprint, steps, violation, stats };
 }
 
-async function run(simulation: Simulation, ledger: Ledger, work: () => Promise<void>): Promise<void> {
+/** What the servers do all the time. */
+interface Beat {
+  readonly everyMs: number;
+  readonly tick: () => void;
+}
+
+/** Starts the cluster, and runs the operator's work to its end or the first violation. */
+export function playOut(
+  simulation: Simulation,
+  beat: Beat,
+  work: () => Promise<void>,
+): Promise<Violation | undefined> {
+  return run(simulation, beat, work).then(
+    () => undefined,
+    (error: unknown) => (error instanceof Violation ? error : Promise.reject(error)),
+  );
+}
+
+async function run(
+  simulation: Simulation,
+  { everyMs, tick }: Beat,
+  work: () => Promise<void>,
+): Promise<void> {
   const { world, fleet } = simulation;
   await simulation.comeUp();
   for (const { plainContainers } of fleet.hosts) {
     plainContainers.stopped = true;
   }
-  simulation.poll(WRITE_MS, () => {
-    ledger.write();
+  simulation.poll(everyMs, () => {
+    tick();
     return false;
   });
   let isOver = false;

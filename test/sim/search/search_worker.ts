@@ -2,18 +2,17 @@
 // thread.
 import { parentPort, workerData } from 'node:worker_threads';
 import type { SeedResult, Share } from './search.ts';
-import { operate } from '../operator/history.ts';
-import { simulate } from '../simulation.ts';
+import { HISTORIES, type HistoryKind } from './histories.ts';
 
 const STACK_FRAMES = 30;
 /** Enough to recognise a violation. A replay shows the whole message. */
 const MESSAGE_LENGTH = 300;
 
-const { from, end, again, hasOperator } = workerData as Share & { readonly hasOperator: boolean };
+const { from, end, again, kind } = workerData as Share & { readonly kind: HistoryKind };
 for (let seed = from; seed < end; seed += 1) {
   // Errors are frequent here and nobody reads their stacks.
   Error.stackTraceLimit = again && seed === from ? STACK_FRAMES : 0;
-  const { violation, stats } = await (hasOperator ? operate({ seed }) : simulate({ seed }));
+  const { violation, stats } = await HISTORIES[kind]({ seed });
   const result: SeedResult = {
     seed,
     stats,

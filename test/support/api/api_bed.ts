@@ -356,6 +356,7 @@ function backendOf(
     directChannels: { open: () => Promise.reject(new Error('its release has no direct channels')) },
     events,
     volumes,
+    mirrorSteps: () => Promise.reject(new Error('this node has no DRBD')),
     volumeMoves: new VolumeMoves({ clock: systemClock, volumes }),
     images,
     daemonId: 'd3m0n1d0000000000000000000',

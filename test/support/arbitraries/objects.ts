@@ -53,6 +53,7 @@ import { ROLES } from '../../../shared/api/access.ts';
 import type { Access, Allowance, Grant, GrantSpec } from '../../../shared/model/access.ts';
 import type { Alerting } from '../../../shared/model/alert.ts';
 import { alertChannel, alertMessage, alertWatch } from './alerts.ts';
+import { mirror, mirrorWork } from './mirrors.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
@@ -258,11 +259,15 @@ export const addressClaim: Arbitrary<AddressClaim> = record<AddressClaim>({
 
 export const dataMark = record<DataMark>({ id, generation: count, origin: text });
 
-const expectedData = record<ExpectedData>({
-  name: id,
-  mark: dataMark,
-  accepts: fc.constantFrom('marked', 'unmarked', 'any'),
-});
+const expectedData = record<ExpectedData>(
+  {
+    name: id,
+    mark: dataMark,
+    accepts: fc.constantFrom('marked', 'unmarked', 'any'),
+    awaitsMirror: fc.constant(true),
+  },
+  ['awaitsMirror'],
+);
 
 const containerTask: Arbitrary<ContainerTask> = record<ContainerTask>(
   {
@@ -696,6 +701,7 @@ const operation = fc.oneof(
   record<Operation>({ ...storedOperation, kind: fc.constant('move'), move: moveWork }),
   record<Operation>({ ...storedOperation, kind: fc.constant('backup'), backup: backupDetails }),
   record<Operation>({ ...storedOperation, kind: fc.constant('restore'), restore: restoreDetails }),
+  record<Operation>({ ...storedOperation, kind: fc.constant('mirror'), mirror: mirrorWork }),
 );
 
 const alerting = fc.oneof(
@@ -743,4 +749,5 @@ export const objects: { readonly [Table in TableName]: Arbitrary<ModelObjects[Ta
   stack,
   release,
   access,
+  mirror,
 };

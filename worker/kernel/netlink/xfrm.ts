@@ -25,6 +25,7 @@ export const SELECTOR = {
   BYTES: 56,
   SOURCE: 16,
   DPORT: 32,
+  SPORT: 36,
   FAMILY: 40,
   LENGTH_D: 42,
   LENGTH_S: 43,
@@ -60,11 +61,14 @@ const ALL_ALGORITHMS = 0xffffffff;
 /** struct xfrm_replay_state_esn: six words before the bitmap. */
 export const ESN_HEADER_BYTES = 24;
 
-/** Selects UDP packets to a port. Addresses are CIDRs. */
+/** Selects UDP or TCP packets. Addresses are CIDRs. */
 export interface XfrmSelector {
   readonly src: string;
   readonly dst: string;
+  /** Of the destination. 0: any. */
   readonly port: number;
+  readonly sourcePort?: number;
+  readonly isTcp?: boolean;
 }
 
 /** A security association: one direction between two nodes, with one key. `dst` and `spi` identify it. */
@@ -78,8 +82,9 @@ export interface XfrmState {
   /** Hexadecimal, with the salt. */
   readonly key: string;
   readonly tagBits: number;
-  /** UDP port of its packets. */
+  /** As in a selector. */
   readonly port: number;
+  readonly isTcp?: boolean;
   /** In packets. Extended sequence numbers (RFC 4304) are always on. */
   readonly replayWindow: number;
 }
@@ -108,17 +113,19 @@ function cidr(text: string): { readonly bytes: Uint8Array; readonly length: numb
   return { bytes: addressBytes(address), length: Number(length) };
 }
 
-function selectorBytes({ src, dst, port }: XfrmSelector): Buffer {
+function selectorBytes({ src, dst, port, sourcePort = 0, isTcp }: XfrmSelector): Buffer {
   const out = Buffer.alloc(SELECTOR.BYTES);
   const [from, to] = [cidr(src), cidr(dst)];
   out.set(to.bytes, 0);
   out.set(from.bytes, SELECTOR.SOURCE);
   out.writeUInt16BE(port, SELECTOR.DPORT);
-  out.writeUInt16BE(0xffff, SELECTOR.DPORT + 2);
+  out.writeUInt16BE(port === 0 ? 0 : 0xffff, SELECTOR.DPORT + 2);
+  out.writeUInt16BE(sourcePort, SELECTOR.SPORT);
+  out.writeUInt16BE(sourcePort === 0 ? 0 : 0xffff, SELECTOR.SPORT + 2);
   out.writeUInt16LE(familyOf(dst), SELECTOR.FAMILY);
   out.writeUInt8(to.length, SELECTOR.LENGTH_D);
   out.writeUInt8(from.length, SELECTOR.LENGTH_S);
-  out.writeUInt8(IP_PROTOCOL.udp, SELECTOR.PROTO);
+  out.writeUInt8(isTcp ? IP_PROTOCOL.tcp : IP_PROTOCOL.udp, SELECTOR.PROTO);
   return out;
 }
 
@@ -129,7 +136,7 @@ function writeNoLimits(out: Buffer, at: number): void {
 
 export function addState(state: XfrmState): Request {
   const fixed = Buffer.alloc(SA.BYTES);
-  fixed.set(selectorBytes({ src: hostOf(state.src), dst: hostOf(state.dst), port: state.port }), 0);
+  fixed.set(selectorBytes({ ...state, src: hostOf(state.src), dst: hostOf(state.dst) }), 0);
   fixed.set(addressBytes(state.dst), SA.DST);
   fixed.writeUInt32BE(state.spi, SA.SPI);
   fixed.writeUInt8(IP_PROTOCOL.esp, SA.PROTO);

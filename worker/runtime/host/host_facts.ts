@@ -6,7 +6,7 @@ import { delimiter, join, resolve } from 'node:path';
 import { CAPABILITIES } from '../../../shared/container/capabilities.ts';
 import { LOG_DRIVERS } from '../../../shared/logging/log_driver.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
-import type { NodeDescription } from '../../../shared/model/node.ts';
+import type { EnginePlugin, NodeDescription } from '../../../shared/model/node.ts';
 import type { GenericResource } from '../../../shared/model/placement/resources.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { MOUNT_TABLE } from '../../kernel/mounts/mount_table.ts';
@@ -144,6 +144,7 @@ export function describeHost(
     readonly trustRootPem: string;
     readonly networks: readonly string[];
     readonly volumePlugins: readonly string[];
+    readonly mirrorPlugins?: readonly EnginePlugin[];
   },
 ): NodeDescription {
   return {
@@ -157,6 +158,7 @@ export function describeHost(
         ...LOG_DRIVERS.map((name) => ({ type: 'Log', name })),
         ...['bridge', 'host', 'ipvlan', 'macvlan', 'overlay'].map((name) => ({ type: 'Network', name })),
         ...['local', ...options.volumePlugins].map((name) => ({ type: 'Volume', name })),
+        ...(options.mirrorPlugins ?? []),
         ...FEATURE_PLUGINS,
       ],
     },

@@ -1,6 +1,9 @@
 // What a node notes about a volume or bound folder, and the storage of those notes.
 import type { DataMark } from '../../../shared/model/volumes/mark.ts';
 
+/** The place of a volume on a mirrored disk, while that is open. */
+export const MIRRORED_PLACE = 'mirror';
+
 export interface DataNote {
   readonly mark: DataMark;
   /** Identifies the folder that had the files. Empty if that cannot be known. */

@@ -63,6 +63,34 @@ describe('a volume', () => {
     await start(expected('data', 'any'));
   });
 
+  it('on a mirrored disk that is closed starts nothing, and is not reported as missing', async () => {
+    await volumes.rewrite('data', async (volume) => ({
+      ...volume,
+      mirror: 'm1',
+      note: { mark: mark(), place: 'mirror' },
+    }));
+    expect(await marks.check(expected('data'))).toBe('missing');
+    expect(await states()).toEqual(['data current']);
+    await expect(volumes.mount(await volumes.inspect('data'), 'c1', NEVER)).rejects.toThrow('is not open');
+    await expect(volumes.inspect('data')).resolves.toMatchObject({ mirror: 'm1' });
+  });
+
+  it('is no twin for a task that awaits its mirror', async () => {
+    await create('twin');
+    const ending = new AbortController();
+    const waits: unknown[] = [];
+    const waiting = marks.awaitData(
+      [{ ...expected('twin', 'unmarked'), awaitsMirror: true }],
+      ending.signal,
+      (...wait) => {
+        waits.push(wait);
+        ending.abort(new Error('enough'));
+      },
+    );
+    await expect(waiting).rejects.toThrow('enough');
+    expect(waits).toEqual([[expect.stringContaining('the mirror of volume twin'), true]]);
+  });
+
   it('is judged by its mark, also after a restart', async () => {
     boot();
     expect(await marks.check(expected('data'))).toBeUndefined();

@@ -17,12 +17,12 @@ import {
   type NodeMark,
 } from '../../../shared/model/volumes/mark.ts';
 import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
-import type { DataNote, DataSight, MarkStorage } from './api.ts';
+import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { hasChangedPlace, isBesideArrival, nextNote, troubleOf, troubleText } from './judge.ts';
 import type { DataUser } from './kept.ts';
 
 /** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
-const LOOK_AGAIN_MS = 2_000;
+const LOOK_AGAIN_MS = 1_000;
 /** The same for data that no task waits for. */
 const EXAMINE_MS = 60_000;
 
@@ -71,14 +71,15 @@ export class DataMarks implements Startable {
   async awaitData(
     data: readonly ExpectedData[],
     signal: AbortSignal,
-    onWait: (reason: string) => void,
+    onWait: (reason: string, isPassing: boolean) => void,
   ): Promise<void> {
     let told = '';
     for (;;) {
-      const reason = await this.firstTrouble(data);
+      const passing = await this.firstUnmirrored(data);
+      const reason = passing ?? (await this.firstTrouble(data));
       if (reason !== told) {
         told = reason;
-        onWait(reason);
+        onWait(reason, passing !== undefined);
       }
       if (reason === '') {
         return;
@@ -179,6 +180,15 @@ export class DataMarks implements Startable {
     }
   }
 
+  private async firstUnmirrored(data: readonly ExpectedData[]): Promise<string | undefined> {
+    for (const { name } of data.filter(({ awaitsMirror }) => awaitsMirror)) {
+      if ((await this.dependencies.storage.look(name)).place !== MIRRORED_PLACE) {
+        return `waits until the mirror of volume ${name} is ready: see \`skein doctor\` if that lasts`;
+      }
+    }
+    return undefined;
+  }
+
   private async firstTrouble(data: readonly ExpectedData[]): Promise<string> {
     for (const expected of data) {
       const trouble = await this.check(expected);
@@ -198,7 +208,9 @@ export class DataMarks implements Startable {
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
     const trouble = troubleOf(expected, sight, isEmpty);
     if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
-      this.noteTrouble(name, trouble);
+      // A mirrored disk that is closed has lost nothing. The leader knows better than this node when it opens.
+      const isClosed = sight.place === undefined && sight.note?.place === MIRRORED_PLACE;
+      this.noteTrouble(name, isClosed ? undefined : trouble);
     }
     return { sight, trouble };
   }

@@ -6,10 +6,11 @@ import type { Logger } from '../../../shared/log.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { planOf } from '../../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
+import { mountedOf } from '../../kernel/mounts/mount_table.ts';
 import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
 import type { LocalVolumes } from '../local_volumes.ts';
-import type { DataNote, DataSight, MarkStorage } from './api.ts';
+import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { NoteFile } from './note_file.ts';
 import { readNote } from './read_note.ts';
 import { allNotes, hides, noteOfVolume } from './volume_notes.ts';
@@ -121,6 +122,9 @@ async function placeOf(path: string): Promise<string | undefined> {
 
 /** The files of a volume with a file system are only there while it is mounted. */
 async function placeOfVolume(volume: LocalVolume): Promise<string | undefined> {
+  if (volume.mirror !== undefined) {
+    return (await mountedOf([volume.mountpoint])).size > 0 ? MIRRORED_PLACE : undefined;
+  }
   const place = await placeOf(volume.mountpoint);
   return place !== undefined && hasFileSystem(volume) ? '' : place;
 }
@@ -130,5 +134,5 @@ function kindOfData(name: string): string {
 }
 
 function hasFileSystem(volume: LocalVolume | undefined): boolean {
-  return volume !== undefined && planOf(volume).fileSystem !== undefined;
+  return volume !== undefined && (volume.mirror ?? planOf(volume).fileSystem) !== undefined;
 }

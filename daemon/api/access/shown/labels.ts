@@ -29,6 +29,7 @@ const PUBLIC_LABELS: ReadonlySet<string> = new Set([
   'skein.image-volume',
   'skein.log-keep',
   'skein.log-keep-size',
+  'skein.mirror',
   'skein.network-of',
   'skein.one-off',
   'skein.one-off.detached',

@@ -3,6 +3,7 @@
 import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, CancelOperationRequest__Output as _skein_v1_CancelOperationRequest__Output } from '../../skein/v1/CancelOperationRequest.ts';
+import type { ChangeMirrorRequest as _skein_v1_ChangeMirrorRequest, ChangeMirrorRequest__Output as _skein_v1_ChangeMirrorRequest__Output } from '../../skein/v1/ChangeMirrorRequest.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from '../../skein/v1/Cluster.ts';
 import type { ClusterEvent as _skein_v1_ClusterEvent, ClusterEvent__Output as _skein_v1_ClusterEvent__Output } from '../../skein/v1/ClusterEvent.ts';
 import type { Config as _skein_v1_Config, Config__Output as _skein_v1_Config__Output } from '../../skein/v1/Config.ts';
@@ -30,12 +31,15 @@ import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServic
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from '../../skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from '../../skein/v1/ListTasksResponse.ts';
 import type { LocalRoot as _skein_v1_LocalRoot, LocalRoot__Output as _skein_v1_LocalRoot__Output } from '../../skein/v1/LocalRoot.ts';
+import type { MirrorAnswer as _skein_v1_MirrorAnswer, MirrorAnswer__Output as _skein_v1_MirrorAnswer__Output } from '../../skein/v1/MirrorAnswer.ts';
+import type { MirrorList as _skein_v1_MirrorList, MirrorList__Output as _skein_v1_MirrorList__Output } from '../../skein/v1/MirrorList.ts';
 import type { MoveDataRequest as _skein_v1_MoveDataRequest, MoveDataRequest__Output as _skein_v1_MoveDataRequest__Output } from '../../skein/v1/MoveDataRequest.ts';
 import type { Network as _skein_v1_Network, Network__Output as _skein_v1_Network__Output } from '../../skein/v1/Network.ts';
 import type { Node as _skein_v1_Node, Node__Output as _skein_v1_Node__Output } from '../../skein/v1/Node.ts';
 import type { NodeCounts as _skein_v1_NodeCounts, NodeCounts__Output as _skein_v1_NodeCounts__Output } from '../../skein/v1/NodeCounts.ts';
 import type { OperationList as _skein_v1_OperationList, OperationList__Output as _skein_v1_OperationList__Output } from '../../skein/v1/OperationList.ts';
 import type { OperationView as _skein_v1_OperationView, OperationView__Output as _skein_v1_OperationView__Output } from '../../skein/v1/OperationView.ts';
+import type { PromoteMirrorRequest as _skein_v1_PromoteMirrorRequest, PromoteMirrorRequest__Output as _skein_v1_PromoteMirrorRequest__Output } from '../../skein/v1/PromoteMirrorRequest.ts';
 import type { Rebalance as _skein_v1_Rebalance, Rebalance__Output as _skein_v1_Rebalance__Output } from '../../skein/v1/Rebalance.ts';
 import type { RebalanceServiceRequest as _skein_v1_RebalanceServiceRequest, RebalanceServiceRequest__Output as _skein_v1_RebalanceServiceRequest__Output } from '../../skein/v1/RebalanceServiceRequest.ts';
 import type { Reference as _skein_v1_Reference, Reference__Output as _skein_v1_Reference__Output } from '../../skein/v1/Reference.ts';
@@ -88,6 +92,15 @@ export interface ControlClient extends grpc.Client {
   cancelRebalance(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelRebalance(argument: _skein_v1_Reference, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   cancelRebalance(argument: _skein_v1_Reference, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
+  
+  ChangeMirror(argument: _skein_v1_ChangeMirrorRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  ChangeMirror(argument: _skein_v1_ChangeMirrorRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  ChangeMirror(argument: _skein_v1_ChangeMirrorRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  ChangeMirror(argument: _skein_v1_ChangeMirrorRequest, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  changeMirror(argument: _skein_v1_ChangeMirrorRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  changeMirror(argument: _skein_v1_ChangeMirrorRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  changeMirror(argument: _skein_v1_ChangeMirrorRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  changeMirror(argument: _skein_v1_ChangeMirrorRequest, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
   
   CountNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
   CountNodes(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_NodeCounts__Output>): grpc.ClientUnaryCall;
@@ -287,6 +300,15 @@ export interface ControlClient extends grpc.Client {
   listDataMoves(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
   listDataMoves(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
   
+  ListMirrors(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  ListMirrors(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  ListMirrors(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  ListMirrors(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  listMirrors(argument: _skein_v1_Empty, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  listMirrors(argument: _skein_v1_Empty, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  listMirrors(argument: _skein_v1_Empty, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  listMirrors(argument: _skein_v1_Empty, callback: grpc.requestCallback<_skein_v1_MirrorList__Output>): grpc.ClientUnaryCall;
+  
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
   ListNetworks(argument: _skein_v1_ListRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ListNetworksResponse__Output>): grpc.ClientUnaryCall;
@@ -358,6 +380,15 @@ export interface ControlClient extends grpc.Client {
   moveData(argument: _skein_v1_MoveDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
   moveData(argument: _skein_v1_MoveDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
   moveData(argument: _skein_v1_MoveDataRequest, callback: grpc.requestCallback<_skein_v1_DataMoves__Output>): grpc.ClientUnaryCall;
+  
+  PromoteMirror(argument: _skein_v1_PromoteMirrorRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  PromoteMirror(argument: _skein_v1_PromoteMirrorRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  PromoteMirror(argument: _skein_v1_PromoteMirrorRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  PromoteMirror(argument: _skein_v1_PromoteMirrorRequest, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  promoteMirror(argument: _skein_v1_PromoteMirrorRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  promoteMirror(argument: _skein_v1_PromoteMirrorRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  promoteMirror(argument: _skein_v1_PromoteMirrorRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
+  promoteMirror(argument: _skein_v1_PromoteMirrorRequest, callback: grpc.requestCallback<_skein_v1_MirrorAnswer__Output>): grpc.ClientUnaryCall;
   
   PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
   PromoteService(argument: _skein_v1_Reference, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_Empty__Output>): grpc.ClientUnaryCall;
@@ -549,6 +580,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   CancelRebalance: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
+  ChangeMirror: grpc.handleUnaryCall<_skein_v1_ChangeMirrorRequest__Output, _skein_v1_MirrorAnswer>;
+  
   CountNodes: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_NodeCounts>;
   
   CreateConfig: grpc.handleUnaryCall<_skein_v1_CreateConfigRequest__Output, _skein_v1_Config>;
@@ -593,6 +626,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   ListDataMoves: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_DataMoves>;
   
+  ListMirrors: grpc.handleUnaryCall<_skein_v1_Empty__Output, _skein_v1_MirrorList>;
+  
   ListNetworks: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse>;
   
   ListNodes: grpc.handleUnaryCall<_skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse>;
@@ -608,6 +643,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   ListTasks: grpc.handleUnaryCall<_skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse>;
   
   MoveData: grpc.handleUnaryCall<_skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves>;
+  
+  PromoteMirror: grpc.handleUnaryCall<_skein_v1_PromoteMirrorRequest__Output, _skein_v1_MirrorAnswer>;
   
   PromoteService: grpc.handleUnaryCall<_skein_v1_Reference__Output, _skein_v1_Empty>;
   
@@ -657,6 +694,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   CancelDataMove: MethodDefinition<_skein_v1_CancelOperationRequest, _skein_v1_Empty, _skein_v1_CancelOperationRequest__Output, _skein_v1_Empty__Output>
   CancelOperation: MethodDefinition<_skein_v1_CancelOperationRequest, _skein_v1_Empty, _skein_v1_CancelOperationRequest__Output, _skein_v1_Empty__Output>
   CancelRebalance: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
+  ChangeMirror: MethodDefinition<_skein_v1_ChangeMirrorRequest, _skein_v1_MirrorAnswer, _skein_v1_ChangeMirrorRequest__Output, _skein_v1_MirrorAnswer__Output>
   CountNodes: MethodDefinition<_skein_v1_Empty, _skein_v1_NodeCounts, _skein_v1_Empty__Output, _skein_v1_NodeCounts__Output>
   CreateConfig: MethodDefinition<_skein_v1_CreateConfigRequest, _skein_v1_Config, _skein_v1_CreateConfigRequest__Output, _skein_v1_Config__Output>
   CreateNetwork: MethodDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_Network, _skein_v1_CreateNetworkRequest__Output, _skein_v1_Network__Output>
@@ -679,6 +717,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListConfigs: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListConfigsResponse, _skein_v1_ListRequest__Output, _skein_v1_ListConfigsResponse__Output>
   ListData: MethodDefinition<_skein_v1_ListDataRequest, _skein_v1_DataList, _skein_v1_ListDataRequest__Output, _skein_v1_DataList__Output>
   ListDataMoves: MethodDefinition<_skein_v1_Empty, _skein_v1_DataMoves, _skein_v1_Empty__Output, _skein_v1_DataMoves__Output>
+  ListMirrors: MethodDefinition<_skein_v1_Empty, _skein_v1_MirrorList, _skein_v1_Empty__Output, _skein_v1_MirrorList__Output>
   ListNetworks: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNetworksResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNetworksResponse__Output>
   ListNodes: MethodDefinition<_skein_v1_ListRequest, _skein_v1_ListNodesResponse, _skein_v1_ListRequest__Output, _skein_v1_ListNodesResponse__Output>
   ListOperations: MethodDefinition<_skein_v1_Empty, _skein_v1_OperationList, _skein_v1_Empty__Output, _skein_v1_OperationList__Output>
@@ -687,6 +726,7 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   ListStacks: MethodDefinition<_skein_v1_Empty, _skein_v1_StackList, _skein_v1_Empty__Output, _skein_v1_StackList__Output>
   ListTasks: MethodDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksResponse, _skein_v1_ListTasksRequest__Output, _skein_v1_ListTasksResponse__Output>
   MoveData: MethodDefinition<_skein_v1_MoveDataRequest, _skein_v1_DataMoves, _skein_v1_MoveDataRequest__Output, _skein_v1_DataMoves__Output>
+  PromoteMirror: MethodDefinition<_skein_v1_PromoteMirrorRequest, _skein_v1_MirrorAnswer, _skein_v1_PromoteMirrorRequest__Output, _skein_v1_MirrorAnswer__Output>
   PromoteService: MethodDefinition<_skein_v1_Reference, _skein_v1_Empty, _skein_v1_Reference__Output, _skein_v1_Empty__Output>
   RebalanceService: MethodDefinition<_skein_v1_RebalanceServiceRequest, _skein_v1_Rebalance, _skein_v1_RebalanceServiceRequest__Output, _skein_v1_Rebalance__Output>
   ReleaseData: MethodDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_DataRelease, _skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease__Output>

@@ -2,6 +2,7 @@
 
 import type { DataState as _skein_v1_DataState, DataState__Output as _skein_v1_DataState__Output } from '../../skein/v1/DataState.ts';
 import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from '../../skein/v1/Way.ts';
+import type { MirrorFacts as _skein_v1_MirrorFacts, MirrorFacts__Output as _skein_v1_MirrorFacts__Output } from '../../skein/v1/MirrorFacts.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface DataCopy {
@@ -17,7 +18,11 @@ export interface DataCopy {
   'ways'?: (_skein_v1_Way)[];
   'outlivesNode'?: (boolean);
   'beganAtUs'?: (number | string | Long);
+  'mirror'?: (_skein_v1_MirrorFacts | null);
+  'unmetLabel'?: (string);
   '_beganAtUs'?: "beganAtUs";
+  '_mirror'?: "mirror";
+  '_unmetLabel'?: "unmetLabel";
 }
 
 export interface DataCopy__Output {
@@ -33,5 +38,9 @@ export interface DataCopy__Output {
   'ways': (_skein_v1_Way__Output)[];
   'outlivesNode': (boolean);
   'beganAtUs'?: (number);
+  'mirror'?: (_skein_v1_MirrorFacts__Output | null);
+  'unmetLabel'?: (string);
   '_beganAtUs'?: "beganAtUs";
+  '_mirror'?: "mirror";
+  '_unmetLabel'?: "unmetLabel";
 }

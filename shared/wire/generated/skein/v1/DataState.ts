@@ -7,6 +7,7 @@ export const DataState = {
   DATA_STATE_LEFT: 'DATA_STATE_LEFT',
   DATA_STATE_SHARED: 'DATA_STATE_SHARED',
   DATA_STATE_COPY: 'DATA_STATE_COPY',
+  DATA_STATE_MIRROR: 'DATA_STATE_MIRROR',
 } as const;
 
 export type DataState =
@@ -22,5 +23,7 @@ export type DataState =
   | 4
   | 'DATA_STATE_COPY'
   | 5
+  | 'DATA_STATE_MIRROR'
+  | 6
 
 export type DataState__Output = typeof DataState[keyof typeof DataState]

@@ -7,10 +7,12 @@ export interface ExpectedData {
   'name'?: (string);
   'mark'?: (_skein_v1_DataMark | null);
   'accepts'?: (_skein_v1_DataAcceptance);
+  'awaitsMirror'?: (boolean);
 }
 
 export interface ExpectedData__Output {
   'name': (string);
   'mark': (_skein_v1_DataMark__Output | null);
   'accepts': (_skein_v1_DataAcceptance__Output);
+  'awaitsMirror': (boolean);
 }

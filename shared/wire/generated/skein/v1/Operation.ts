@@ -6,6 +6,7 @@ import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_Move
 import type { Rollout as _skein_v1_Rollout, Rollout__Output as _skein_v1_Rollout__Output } from '../../skein/v1/Rollout.ts';
 import type { BackupDetails as _skein_v1_BackupDetails, BackupDetails__Output as _skein_v1_BackupDetails__Output } from '../../skein/v1/BackupDetails.ts';
 import type { RestoreDetails as _skein_v1_RestoreDetails, RestoreDetails__Output as _skein_v1_RestoreDetails__Output } from '../../skein/v1/RestoreDetails.ts';
+import type { MirrorWork as _skein_v1_MirrorWork, MirrorWork__Output as _skein_v1_MirrorWork__Output } from '../../skein/v1/MirrorWork.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Operation {
@@ -26,7 +27,8 @@ export interface Operation {
   'rollout'?: (_skein_v1_Rollout | null);
   'backup'?: (_skein_v1_BackupDetails | null);
   'restore'?: (_skein_v1_RestoreDetails | null);
-  'variant'?: "move"|"rollout"|"backup"|"restore";
+  'mirror'?: (_skein_v1_MirrorWork | null);
+  'variant'?: "move"|"rollout"|"backup"|"restore"|"mirror";
 }
 
 export interface Operation__Output {
@@ -47,5 +49,6 @@ export interface Operation__Output {
   'rollout'?: (_skein_v1_Rollout__Output | null);
   'backup'?: (_skein_v1_BackupDetails__Output | null);
   'restore'?: (_skein_v1_RestoreDetails__Output | null);
-  'variant'?: "move"|"rollout"|"backup"|"restore";
+  'mirror'?: (_skein_v1_MirrorWork__Output | null);
+  'variant'?: "move"|"rollout"|"backup"|"restore"|"mirror";
 }

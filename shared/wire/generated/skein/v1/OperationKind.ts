@@ -6,6 +6,7 @@ export const OperationKind = {
   OPERATION_KIND_ROLLOUT: 'OPERATION_KIND_ROLLOUT',
   OPERATION_KIND_BACKUP: 'OPERATION_KIND_BACKUP',
   OPERATION_KIND_RESTORE: 'OPERATION_KIND_RESTORE',
+  OPERATION_KIND_MIRROR: 'OPERATION_KIND_MIRROR',
 } as const;
 
 export type OperationKind =
@@ -19,5 +20,7 @@ export type OperationKind =
   | 3
   | 'OPERATION_KIND_RESTORE'
   | 4
+  | 'OPERATION_KIND_MIRROR'
+  | 5
 
 export type OperationKind__Output = typeof OperationKind[keyof typeof OperationKind]

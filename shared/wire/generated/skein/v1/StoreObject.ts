@@ -15,6 +15,7 @@ import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_O
 import type { Stack as _skein_v1_Stack, Stack__Output as _skein_v1_Stack__Output } from '../../skein/v1/Stack.ts';
 import type { Release as _skein_v1_Release, Release__Output as _skein_v1_Release__Output } from '../../skein/v1/Release.ts';
 import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from '../../skein/v1/Access.ts';
+import type { Mirror as _skein_v1_Mirror, Mirror__Output as _skein_v1_Mirror__Output } from '../../skein/v1/Mirror.ts';
 import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Alerting__Output } from '../../skein/v1/Alerting.ts';
 
 export interface StoreObject {
@@ -33,8 +34,9 @@ export interface StoreObject {
   'stack'?: (_skein_v1_Stack | null);
   'release'?: (_skein_v1_Release | null);
   'access'?: (_skein_v1_Access | null);
+  'mirror'?: (_skein_v1_Mirror | null);
   'alerting'?: (_skein_v1_Alerting | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"alerting";
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"mirror"|"alerting";
   '_sibling'?: "sibling";
 }
 
@@ -54,7 +56,8 @@ export interface StoreObject__Output {
   'stack'?: (_skein_v1_Stack__Output | null);
   'release'?: (_skein_v1_Release__Output | null);
   'access'?: (_skein_v1_Access__Output | null);
+  'mirror'?: (_skein_v1_Mirror__Output | null);
   'alerting'?: (_skein_v1_Alerting__Output | null);
-  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"alerting";
+  'variant'?: "cluster"|"node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"certificate"|"issuers"|"operation"|"stack"|"release"|"access"|"mirror"|"alerting";
   '_sibling'?: "sibling";
 }

@@ -10,6 +10,7 @@ export const WayKind = {
   WAY_KIND_CHOOSE: 'WAY_KIND_CHOOSE',
   WAY_KIND_GIVE_UP: 'WAY_KIND_GIVE_UP',
   WAY_KIND_REMOVE: 'WAY_KIND_REMOVE',
+  WAY_KIND_PROMOTE: 'WAY_KIND_PROMOTE',
 } as const;
 
 export type WayKind =
@@ -31,5 +32,7 @@ export type WayKind =
   | 7
   | 'WAY_KIND_REMOVE'
   | 8
+  | 'WAY_KIND_PROMOTE'
+  | 9
 
 export type WayKind__Output = typeof WayKind[keyof typeof WayKind]

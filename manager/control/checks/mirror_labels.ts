@@ -1,0 +1,83 @@
+// Refuses the label of a mirror where it could not protect the volume.
+import type { Mount } from '../../../shared/model/container.ts';
+import { isPerNode } from '../../../shared/model/job.ts';
+import type { ServiceSpec } from '../../../shared/model/service.ts';
+import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
+import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/api/mirror_size.ts';
+import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
+import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
+import { labelFlag, sourceOf } from '../../../shared/task_data.ts';
+import { isSingle } from '../../homes/claims.ts';
+import { clusterProblem, nodesProblem } from '../../mirrors/fitness.ts';
+import { hasMirrorLabel } from '../../mirrors/labels.ts';
+import type { ReadView } from '../../store/api.ts';
+import { clusterOf } from '../../store/the_cluster.ts';
+import { precondition } from '../errors.ts';
+import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
+
+export function mirrorLabelChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
+  const problemsOf =
+    (problemOf: (mount: Mount, spec: ServiceSpec) => string | undefined) => (spec: ServiceSpec) =>
+      (hasMirrorLabel(spec) ? spec.task.container.mounts : [])
+        .filter(({ volume }) => volume !== undefined && MIRROR_LABEL in volume.labels)
+        .map((mount) => ({ source: mount.source, problem: problemOf(mount, spec) }));
+  const text = ({ source, problem }: { readonly source: string; readonly problem: string | undefined }) =>
+    problem && `volume ${source} cannot be mirrored, because ${problem}`;
+  return [
+    checkParts(
+      problemsOf((mount, spec) => mountProblem(view, mount, spec)),
+      text,
+    ),
+    checkParts(
+      problemsOf((mount, { task }) =>
+        view.byName('mirror', mount.source).length > 0
+          ? undefined
+          : (clusterProblem(view) ?? nodesProblem(view, task.placement?.constraints ?? [])),
+      ),
+      text,
+      precondition,
+    ),
+    adviseOnParts(
+      problemsOf((mount, spec) =>
+        isSingle(spec) ||
+        mount.readOnly ||
+        mount.source.includes('{{') ||
+        view.byName('mirror', mount.source).length > 0
+          ? undefined
+          : 'several replicas write it, so it has no home: run one, or name it with {{.Task.Slot}}',
+      ),
+      text,
+    ),
+  ];
+}
+
+function mountProblem(view: ReadView, mount: Mount, spec: ServiceSpec): string | undefined {
+  const labels = mount.volume?.labels ?? {};
+  const { fileSystem, sizeBytes } = planOfMount(mount);
+  if (parseMirrorSize(labels[MIRROR_LABEL] ?? '') === undefined) {
+    return `${MIRROR_LABEL} has no valid size: ${MIRROR_SIZE_RULE}`;
+  }
+  if (mount.source === '' || /\.Node\.|\.Task\.(?:ID|Name)\b/.test(mount.source)) {
+    return 'it has no lasting name: give it one';
+  }
+  if (fileSystem !== undefined || sizeBytes > 0) {
+    return 'it has options or a plugin: remove them, or the label. The size of a mirror is its limit';
+  }
+  if (isPerNode(spec.mode) && !mount.readOnly) {
+    return 'a global service has a copy on each node: run one replica, or remove the label';
+  }
+  const folder = spec.task.container.mounts
+    .map((one) => (one.readOnly ? undefined : sourceOf(one)?.name))
+    .find((name) => name !== undefined && isFolder(name));
+  if (folder !== undefined) {
+    return `its service also writes the bound folder ${folder}, which no mirror takes: keep those files in a volume, or mount them read-only`;
+  }
+  const waits = labelFlag(
+    WAIT_LABEL,
+    labels,
+    spec.labels,
+    spec.task.container.labels,
+    clusterOf(view)?.spec.labels,
+  );
+  return waits === false ? `it has no home: set ${WAIT_LABEL}=true on it` : undefined;
+}

@@ -1,0 +1,100 @@
+// The faults that a mirror must outlive without a person. Each ends with all hosts up and all links healed.
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Random, randomInt } from '../../../shared/random.ts';
+import { type Host, lab } from '../../cluster/support/lab.ts';
+import { shell } from '../support/kernel.ts';
+import type { MirrorJson, MirrorScene } from './scene.ts';
+
+export interface Stage {
+  readonly scene: MirrorScene;
+  readonly random: Random;
+  readonly before: MirrorJson;
+  readonly home: Host;
+  readonly mirror: Host;
+  readonly third: Host;
+}
+
+const aloneOn = ({ scene, third }: Stage, host: Host) =>
+  scene.until(
+    `${host} goes on alone`,
+    third,
+    (one) => one.State === 'alone' && one.Home === host && one.IsServing,
+  );
+
+/** The database must serve on the survivor while the fault lasts. */
+async function survives(stage: Stage, survivor: Host): Promise<void> {
+  await aloneOn(stage, survivor);
+  await stage.scene.acknowledged(survivor === stage.home ? stage.mirror : stage.home);
+}
+
+async function dies(stage: Stage, host: Host): Promise<void> {
+  await lab.kill(host);
+  await survives(stage, host === stage.home ? stage.mirror : stage.home);
+  await lab.boot(host);
+}
+
+async function cut(stage: Stage, survivor: Host, ...cuts: readonly Promise<unknown>[]): Promise<void> {
+  await Promise.all(cuts);
+  await survives(stage, survivor);
+  await lab.heal();
+}
+
+/** Each write to the file then fails. Its old content stays, and looks sound afterwards. */
+const setDisk = ({ before }: Stage, host: Host, flag: '+i' | '-i') =>
+  shell(host, `chattr ${flag} /var/lib/skein/mirrors/${before.ID}/*.img`);
+
+async function diskFails(stage: Stage, host: Host): Promise<void> {
+  await setDisk(stage, host, '+i');
+  await survives(stage, host === stage.home ? stage.mirror : stage.home);
+  await setDisk(stage, host, '-i');
+}
+
+/** A failed disk gets a full copy, which takes long enough to be hit. */
+async function duringCopy(stage: Stage, second: () => Promise<unknown>): Promise<void> {
+  await diskFails(stage, stage.mirror);
+  await stage.scene.until('the copy runs', stage.third, ({ State }) => State !== 'alone');
+  await delay(randomInt(stage.random, 0, 2_000));
+  await second();
+}
+
+async function restarts(...hosts: readonly Host[]): Promise<void> {
+  await Promise.all(hosts.map((host) => lab.kill(host)));
+  await Promise.all(hosts.map((host) => lab.boot(host)));
+}
+
+async function blinks({ random, home, mirror }: Stage): Promise<void> {
+  await lab.cut(home, mirror);
+  await delay(randomInt(random, 2_000, 8_000));
+  await lab.heal();
+}
+
+export const FAULTS = {
+  'the home loses power': (stage) => dies(stage, stage.home),
+  'the mirror loses power': (stage) => dies(stage, stage.mirror),
+  'the home restarts at once': ({ home }) => restarts(home),
+  'both lose power': ({ home, mirror }) => restarts(home, mirror),
+  'the leader dies': async (stage) => {
+    const leader = await stage.scene.cluster.leader();
+    await (leader === stage.third ? restarts(leader) : dies(stage, leader));
+  },
+  'the home is cut off': (stage) =>
+    cut(stage, stage.mirror, lab.cut(stage.home, stage.mirror), lab.cut(stage.home, stage.third)),
+  'nobody hears the home': (stage) =>
+    cut(stage, stage.mirror, lab.cutOneWay(stage.home, stage.mirror), lab.cutOneWay(stage.home, stage.third)),
+  'the mirror is cut off': (stage) =>
+    cut(stage, stage.home, lab.cut(stage.mirror, stage.home), lab.cut(stage.mirror, stage.third)),
+  'the home does not hear the mirror': async (stage) => {
+    await lab.cutOneWay(stage.mirror, stage.home);
+    await stage.scene.until('the link is given up', stage.third, ({ State }) => State !== 'current');
+    await stage.scene.acknowledged();
+    await lab.heal();
+  },
+  'the link breaks for a moment': blinks,
+  "the home's disk fails": (stage) => diskFails(stage, stage.home),
+  "the mirror's disk fails": (stage) => diskFails(stage, stage.mirror),
+  'the home loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.home)),
+  'the mirror loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.mirror)),
+  'the link breaks during a copy': (stage) => duringCopy(stage, () => blinks(stage)),
+} satisfies Record<string, (stage: Stage) => Promise<void>>;
+
+export type Fault = keyof typeof FAULTS;

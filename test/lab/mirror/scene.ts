@@ -1,0 +1,98 @@
+// Three virtual machines, each a manager, with PostgreSQL on a mirrored volume and clients that write to it.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect } from 'vitest';
+import type { Cluster } from '../../cluster/support/cluster.ts';
+import { run } from '../../cluster/support/command.ts';
+import { eventually } from '../../cluster/support/eventually.ts';
+import { type Host, projectRoot, socketOf } from '../../cluster/support/lab.ts';
+import { Writers } from './writers.ts';
+
+/** Made by deploy/postgres-image.sh. */
+const IMAGE_FILE = '/var/cache/skein-test/postgres.tar';
+/** For emulated machines on busy processors. */
+export const WAIT_MS = 100_000;
+export const STEP_MS = 900_000;
+/** A question costs a machine much of its time. */
+const REST_MS = 700;
+export const canMirror = existsSync(IMAGE_FILE) && spawnSync('psql', ['--version']).status === 0;
+
+export interface MirrorJson {
+  readonly ID: string;
+  readonly State: string;
+  readonly Home: Host;
+  readonly Mirror: Host;
+  readonly SizeBytes: number;
+  readonly IsServing: boolean;
+  readonly Risk: string;
+}
+
+export class MirrorScene {
+  readonly cluster: Cluster;
+  readonly writers = new Writers();
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+  }
+
+  async skein(host: Host, line: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
+    const words = ['-H', `unix://${socketOf(host)}`, ...line.split(' ')];
+    return (await run(`${projectRoot}bin/skein`, words, { timeoutMs: STEP_MS, env })).stdout;
+  }
+
+  async open(): Promise<void> {
+    await Promise.all(
+      this.cluster.hosts.map((host) => this.skein(host, `import ${IMAGE_FILE} postgres:test`)),
+    );
+    await this.deploy('128m');
+    this.writers.start(this.cluster.hosts);
+  }
+
+  deploy(size: string): Promise<string> {
+    return this.skein('h1', `stack deploy -c ${projectRoot}test/lab/mirror/stack.yml shop`, { SIZE: size });
+  }
+
+  async mirrors(from: Host = 'h1'): Promise<readonly MirrorJson[]> {
+    return ((await this.cluster.on(from).call('GET', '/skein/mirrors')) as { Mirrors: MirrorJson[] }).Mirrors;
+  }
+
+  until(what: string, from: Host, holds: (mirror: MirrorJson) => boolean): Promise<MirrorJson> {
+    return eventually(what, WAIT_MS, async () => {
+      const [mirror] = await this.mirrors(from);
+      if (mirror === undefined || !holds(mirror)) {
+        await delay(REST_MS);
+        throw new Error(JSON.stringify(mirror));
+      }
+      return mirror;
+    });
+  }
+
+  /** Waits for a row that is sent from now on, on any host but this one. */
+  acknowledged(except?: Host) {
+    const { sent } = this.writers;
+    return eventually('a new row is acknowledged', WAIT_MS, () =>
+      this.writers.acknowledged.findLast(({ id, host }) => id > sent && host !== except),
+    );
+  }
+
+  async expectAllRows(): Promise<void> {
+    const lost = await eventually('the rows are served', WAIT_MS, async () =>
+      this.writers.lostOn((await this.acknowledged()).host),
+    );
+    expect(lost).toEqual([]);
+  }
+
+  /** Waits until the death of any host would need no person again, and checks the rows. */
+  async atRest(): Promise<MirrorJson> {
+    await eventually('all nodes are ready', WAIT_MS, async () =>
+      (await this.cluster.on('h1').nodes()).every(({ Status }) => Status.State === 'ready'),
+    );
+    await this.expectAllRows();
+    return this.until(
+      'the mirror is current',
+      'h1',
+      (one) => one.State === 'current' && one.IsServing && one.Risk === '',
+    );
+  }
+}

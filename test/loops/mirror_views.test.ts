@@ -1,0 +1,333 @@
+// What people see of a mirror, and what skein advises them: the real control API and loops. Its record and the reports of
+// its nodes are put in by hand.
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { clusterFindings } from '../../manager/alerts/cluster_findings.ts';
+import { sightingsOf } from '../../manager/alerts/sightings.ts';
+import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { mirrorMetrics } from '../../manager/metrics/mirror_metrics.ts';
+import { handOver } from '../../manager/mirrors/hand_over.ts';
+import { inNextEpoch, originAtHome, putMirror } from '../../manager/mirrors/records.ts';
+import { summarizeService } from '../../manager/overview/summaries.ts';
+import { Timeline } from '../../manager/overview/timeline.ts';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
+import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
+import type { DiskReport } from '../../shared/protocol/mirrors.ts';
+import { taskSpec } from '../support/objects.ts';
+import { checkUsage, commandsIn, DataScene, using } from './data_scene.ts';
+import { CONTEXT } from './operated.ts';
+
+const ID = 'mirror0000000000000000000';
+const SIZE = 1_000 * MIB;
+const LINK_KEY = 'the-key-of-the-link';
+const DRBD = [MIRROR_PLUGIN.kernel, MIRROR_PLUGIN.programs].map((name) => ({
+  type: MIRROR_PLUGIN.type,
+  name,
+}));
+const BEHIND = { state: 'alone', wasCurrent: false, behindSince: 5_000 } as const;
+const CUT = { link: 'cut', isPeerPrimary: false } as const;
+
+let scene: DataScene;
+beforeEach(async () => {
+  scene = new DataScene();
+  await scene.start(3);
+  await scene.setFeatures([...FEATURE_PLUGINS, ...DRBD]);
+  await scene.store.update((tx) => {
+    for (const node of [...tx.all('node')]) {
+      tx.update('node', { ...node, role: 'manager', spec: { ...node.spec, desiredRole: 'manager' } });
+    }
+  });
+  scene.volumes.mirrors.begin(() => scene.clock.monotonic());
+  await scene.create('db', using(['data'], 'node.id==n1'));
+  await scene.change('db', using(['data']));
+  await scene.pass();
+});
+afterEach(() => scene.stop());
+
+const record = () => scene.store.view.get('mirror', ID) ?? expect.fail('no mirror');
+
+/** Its home is n1, and its second node n2. */
+function mirrored(over: Partial<Mirror> = {}): Promise<void> {
+  return scene.store.update((tx) => {
+    const made: Mirror = {
+      id: ID,
+      meta: { version: 0, createdAt: 0, updatedAt: 0 },
+      names: ['data'],
+      held: [],
+      sizeBytes: SIZE,
+      number: 1,
+      isLabelled: false,
+      isNew: false,
+      state: 'current',
+      epoch: 4,
+      changedAt: 0,
+      home: siteOf(tx, 'n1'),
+      mirror: siteOf(tx, 'n2'),
+      former: [],
+      linkKey: LINK_KEY,
+      wasCurrent: true,
+      copy: 1,
+      needsFullCopy: false,
+    };
+    const held = [{ name: 'data', origin: originAtHome(tx, made, 'data') ?? '' }];
+    tx.create('mirror', { ...made, held, ...over });
+  });
+}
+
+function report(nodeId: string, over: Partial<DiskReport> = {}): void {
+  const { id, epoch, number, names, sizeBytes, copy, home } = record();
+  const isHome = nodeId === home.nodeId;
+  const disk: DiskReport = {
+    id,
+    epoch,
+    number,
+    names,
+    sizeBytes,
+    copy,
+    role: isHome ? 'home' : 'mirror',
+    mode: 'linked',
+    selfId: nodeId,
+    peerId: isHome ? 'n2' : 'n1',
+    isPrimary: isHome,
+    isPeerPrimary: !isHome,
+    disk: 'whole',
+    peerDisk: 'whole',
+    link: 'connected',
+    isHeld: false,
+    leftBytes: 0,
+    isSettled: true,
+    grownBytes: sizeBytes,
+    linkId: '',
+    isOpen: isHome,
+    folders: names,
+    inside: [],
+    users: [],
+    problem: '',
+    ...over,
+  };
+  scene.volumes.mirrors.take(nodeId, [], { disks: [disk], freeBytes: 100 * SIZE });
+}
+
+function failOver(): Promise<void> {
+  return scene.store.update((tx) => {
+    const next = handOver({ tx, places: scene.volumes }, record(), siteOf(tx, 'n2'), true);
+    putMirror(tx, inNextEpoch(tx, next, { state: 'alone', wasCurrent: false }));
+  });
+}
+
+const copies = async (node = '') => (await scene.api.listData({ node }, CONTEXT)).copies;
+const places = async (node = '') => (await copies(node)).map(({ hostname, state }) => `${hostname} ${state}`);
+const ways = async () => (await copies()).find(({ state }) => state === 'home')?.ways ?? [];
+
+async function judged() {
+  const { store, clock, volumes } = scene;
+  const found = await clusterFindings({ store, clock, volumes, loneImages: async () => [] }, CONTEXT.signal);
+  const alerts = sightingsOf(found.findings, { view: store.view, copies: found.copies, now: store.now() });
+  return {
+    all: found.findings,
+    findings: found.findings.filter(({ check }) => check === 'mirrors'),
+    alerts: alerts.filter(({ finding }) => finding.check === 'mirrors'),
+  };
+}
+
+describe('the list of data', () => {
+  it('has a line for the second node, with the progress of the copy', async () => {
+    await mirrored({ state: 'copying', wasCurrent: false });
+    report('n1', { leftBytes: 600 * MIB });
+    const facts = { id: ID, state: 'copying', sizeBytes: SIZE, leftBytes: 600 * MIB };
+    expect(await copies()).toMatchObject([
+      { hostname: 'n1', state: 'home', users: ['db'], mirror: facts },
+      { hostname: 'n2', state: 'mirror', users: [], mirror: facts },
+    ]);
+    expect(await places('n2')).toEqual(['n2 mirror']);
+    expect(await places('n3')).toEqual([]);
+  });
+
+  it('shows the old home as the mirror after a failover, and nothing offers it as a copy', async () => {
+    await mirrored();
+    await failOver();
+    await scene.pass();
+    expect(scene.copies()).toEqual({ n1: 'left', n2: 'home' });
+    expect(await places()).toEqual(['n2 home', 'n1 mirror']);
+    expect((await judged()).all.filter(({ check }) => check === 'data')).toEqual([]);
+    await expect(scene.type('skein volume release --node n1 data')).rejects.toThrow('n1 keeps the mirror');
+    await scene.setNode('n2', { state: 'down' });
+    expect((await ways()).map(({ kind }) => kind)).toEqual(['return', 'promote', 'give-up']);
+  });
+});
+
+type Reports = Readonly<Record<string, Partial<DiskReport>>>;
+
+describe('the doctor', () => {
+  it('finds nothing in a current mirror', async () => {
+    await mirrored();
+    report('n1');
+    report('n2');
+    expect((await judged()).findings).toEqual([]);
+  });
+
+  it.each<[string, string, Partial<Mirror>, Reports]>([
+    ['warning', 'second node n2 does not answer', BEHIND, { n1: CUT }],
+    ['warning', 'second node n2 does not answer', {}, { n1: {} }],
+    ['warning', 'TCP port 7801', BEHIND, { n1: CUT, n2: CUT }],
+    ['warning', 'n2 reports an error: no room', BEHIND, { n1: CUT, n2: { problem: 'no room' } }],
+    ['warning', 'second node n2 has failed', BEHIND, { n1: CUT, n2: { disk: 'failed' } }],
+    ['warning', 'volume data is not on the mirrored disk', { held: [] }, { n1: {}, n2: {} }],
+    ['warning', 'the host runs and writes', {}, { n2: {} }],
+    ['critical', 'n2 takes over within 15 seconds', {}, { n2: CUT }],
+    ['critical', 'by `skein volume promote data`', BEHIND, { n2: { ...CUT, disk: 'sound' } }],
+    ['critical', 'no other node answers with a whole copy', BEHIND, { n2: { ...CUT, disk: 'partial' } }],
+    ['critical', 'disk of its home n1 has failed', BEHIND, { n1: { disk: 'failed' }, n2: CUT }],
+    ['critical', 'go on with the copy on n1', { state: 'parting' }, { n1: { ...CUT, isHeld: true } }],
+    ['critical', 'which copy is the newest', { state: 'unknown' }, {}],
+  ])('raises a %s that says "%s", with commands that parse', async (severity, text, over, reports) => {
+    await mirrored(over);
+    for (const [nodeId, disk] of Object.entries(reports)) {
+      report(nodeId, disk);
+    }
+    const { findings, alerts } = await judged();
+    expect(findings).toMatchObject([{ severity, problem: expect.stringContaining(text) }]);
+    expect(alerts).toHaveLength(1);
+    for (const line of findings.flatMap(({ problem, command }) => [command, ...commandsIn(problem)])) {
+      await checkUsage(line.split(' ').slice(1));
+    }
+  });
+
+  it('only notes a copy while it advances, and a node that a new leader has yet to hear', async () => {
+    await mirrored({ state: 'copying', wasCurrent: false });
+    const after = async (leftBytes: number) => {
+      await scene.pass();
+      report('n1', { leftBytes });
+      report('n2', { disk: 'partial' });
+      return (await judged()).findings.map(({ severity }) => severity).join();
+    };
+    const seen = [];
+    for (const left of [9, 8, 7, 7, 7, 6]) {
+      seen.push(await after(left * MIB));
+    }
+    expect(seen).toEqual(['note', 'note', 'note', 'note', 'warning', 'note']);
+    scene.volumes.mirrors.begin(() => scene.clock.monotonic());
+    expect(await judged()).toMatchObject({ findings: [{ severity: 'note' }], alerts: [] });
+  });
+
+  it('puts the alert of a mirror into the message of its dead node', async () => {
+    await mirrored(BEHIND);
+    await scene.setNode('n2', { state: 'down' });
+    report('n1', CUT);
+    expect((await judged()).alerts).toMatchObject([{ group: { kind: 'node', name: 'n2' } }]);
+  });
+});
+
+describe('a label without its mirror', () => {
+  function label(size: string): Promise<void> {
+    const volume = { noCopy: false, labels: { [MIRROR_LABEL]: size } };
+    const mounts = [{ type: 'volume', source: 'data', target: '/0', readOnly: false, volume } as const];
+    return scene.change('db', { task: taskSpec({ container: { ...taskSpec().container, mounts } }) });
+  }
+  const problems = async () => (await judged()).findings.map(({ problem }) => problem);
+
+  it('is no finding while nothing stands in the way, and then has the reason', async () => {
+    await label('1g');
+    expect(await problems()).toEqual([]);
+    scene.volumes.mirrors.take('n1', [], { disks: [], freeBytes: 500 * MIB });
+    expect(await problems()).toEqual([
+      expect.stringMatching(/has no mirror.*1GiB, because n1 has 500MiB free/),
+    ]);
+    expect(scene.store.view.count('mirror')).toBe(0);
+  });
+
+  it('has the error of the last try to grow it', async () => {
+    await mirrored();
+    await label('2g');
+    report('n1');
+    report('n2');
+    const request = { name: 'data', from: '', node: '', isEnd: false, isForced: false, author: 'ann' };
+    const { operationId } = await scene.api.changeMirror({ ...request, sizeBytes: 0 }, CONTEXT);
+    expect((await judged()).findings).toMatchObject([{ command: `skein operation follow ${operationId}` }]);
+    expect(await scene.api.listOperations(CONTEXT)).toMatchObject([
+      { kind: 'mirror', subject: 'data', phase: 'preparing' },
+    ]);
+    await scene.store.update((tx) => {
+      const operation = tx.get('operation', operationId) ?? expect.fail('no operation');
+      tx.update('operation', { ...operation, state: 'failed', error: 'the disk is full' });
+    });
+    expect(await problems()).toEqual([expect.stringMatching(/of only 1000MiB.*failed: the disk is full/)]);
+  });
+
+  it('gets a warning on the service itself', async () => {
+    const { spec, meta } = scene.service('db');
+    const request = { ref: 'db', version: meta.version, spec: { ...spec, labels: { [MIRROR_LABEL]: '1g' } } };
+    const { warnings } = await scene.api.updateService({ ...request, rollback: 'none' }, CONTEXT);
+    expect(warnings).toEqual([expect.stringContaining('put it on the volume')]);
+  });
+});
+
+describe('the advice for a dead home', () => {
+  it('names the failover of a current mirror, and nothing that loses data', async () => {
+    await mirrored();
+    await scene.backUp('data');
+    await scene.setNode('n1', { state: 'down' });
+    expect(await scene.waits()).toMatch(/mirror on n2, which takes over within 15 seconds/);
+    expect((await ways()).flatMap(({ commands }) => commands)).toEqual([]);
+  });
+
+  it.each([
+    ['is down', () => scene.setNode('n1', { state: 'down' })],
+    ['was removed', () => scene.type('skein node rm --force n1')],
+  ])('names a promotion before a restore if the home %s, and that starts the task', async (_, lose) => {
+    await mirrored(BEHIND);
+    await scene.backUp('data');
+    await lose();
+    report('n2', { ...CUT, disk: 'sound' });
+    const all = await ways();
+    expect(all.map(({ kind }) => kind)).toEqual(['return', 'promote', 'restore', 'give-up']);
+    await scene.type(...(all[1]?.commands ?? []));
+    expect(scene.where()).toBe('n2');
+  });
+
+  it('names the constraint that keeps a current mirror from taking over', async () => {
+    await mirrored();
+    await scene.change('db', using(['data'], 'node.id==n1'));
+    await scene.setNode('n1', { state: 'down' });
+    await scene.type(...((await ways())[0]?.commands ?? []));
+    expect((await ways())[0]?.text).toContain('takes over within');
+  });
+
+  it('names no promotion of a copy that was never whole, but `node rm` keeps the home', async () => {
+    await mirrored({ state: 'copying', wasCurrent: false });
+    await scene.setNode('n1', { state: 'down' });
+    expect((await ways()).map(({ kind }) => kind)).toEqual(['return', 'give-up']);
+    expect((await copies('n1'))[0]?.outlivesNode).toBe(true);
+  });
+});
+
+it('a failover is in the timeline, the events, the page and the metrics, and the key is in none', async () => {
+  await mirrored();
+  const timeline = new Timeline();
+  scene.store.watch((event) => event.kind === 'commit' && timeline.record(scene.store.view, event.commit));
+  const end = new AbortController();
+  const stream = scene.api.watchEvents({ ...CONTEXT, signal: end.signal });
+  await failOver();
+  end.abort();
+  const events = [];
+  for await (const { actor } of stream) {
+    events.push(actor.attributes);
+  }
+  report('n2', CUT);
+  const mirrors = await scene.api.listMirrors(CONTEXT);
+  const moments = timeline.after(0, scene.store.now());
+  const { Mirrors } = summarizeService(scene.store.view, scene.service('db'));
+  const metrics = mirrorMetrics(mirrors);
+  expect(moments).toMatchObject([
+    { Name: 'db', Text: 'failed over from n1 to the mirror of data on n2', Fault: true },
+  ]);
+  expect(events).toMatchObject([{ name: 'db', 'mirror.home.old': 'n1', 'mirror.home.new': 'n2' }]);
+  expect(Mirrors).toMatchObject([{ Names: ['data'], Home: 'n2', Mirror: 'n1', State: 'alone' }]);
+  expect(metrics.split('\n').filter((line) => line.startsWith('skein'))).toEqual([
+    'skein_mirror_state{name="data",home="n2",mirror="n1",state="alone"} 1',
+    'skein_mirror_serving{name="data",home="n2"} 1',
+    'skein_mirror_at_risk{name="data",home="n2"} 1',
+    `skein_mirror_left_bytes{name="data",home="n2"} ${SIZE}`,
+    `skein_mirror_size_bytes{name="data",home="n2"} ${SIZE}`,
+  ]);
+  expect(JSON.stringify([moments, events, Mirrors, mirrors, await copies()])).not.toContain(LINK_KEY);
+});

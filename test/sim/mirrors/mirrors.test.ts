@@ -1,0 +1,30 @@
+// Histories of a mirrored database. A failure names its seed, and `npm run sim -- --mirrors --seed S --shorten` replays it.
+import { describe, expect, it } from 'vitest';
+import { MIRROR_MUTANTS } from '../mutants/mirrors.ts';
+import { everyOneIsSeen } from '../mutants/seen.ts';
+import { mirrorHistory } from './history.ts';
+
+const SEEDS = 10;
+
+it(`no acknowledged row is lost, and any one host may die, in ${SEEDS} histories`, async () => {
+  let homes = 0;
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const { violation, stats } = await mirrorHistory({ seed });
+    expect(violation, `seed ${seed}`).toBeUndefined();
+    homes += stats.homes;
+  }
+  // The histories must contain failovers.
+  expect(homes).toBeGreaterThan(2 * SEEDS);
+});
+
+it('the home may lose its power while the mirror goes to another node', async () => {
+  const step = { who: 'home', forMs: 1_000, dice: 0, pauseMs: 30 } as const;
+  const steps = [
+    { ...step, kind: 'other-node' },
+    { ...step, kind: 'power-cut' },
+  ] as const;
+  const { violation, stats } = await mirrorHistory({ seed: 3, steps });
+  expect([violation, stats.promotions]).toEqual([undefined, 0]);
+});
+
+describe('a broken mirror is seen', () => everyOneIsSeen(MIRROR_MUTANTS));

@@ -1,0 +1,398 @@
+// The file system on a mirrored disk. Each volume has a folder there, whose `_data` is bound onto that of the volume.
+// The volume's record stays on the node's own disk, because skeind must not wait for held writes.
+import { existsSync } from 'node:fs';
+import { mkdir, open, readdir, rename, stat, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { poll } from '../../../shared/async/poll.ts';
+import type { Clock } from '../../../shared/clock.ts';
+import { syncDirectory, writeDurably } from '../../../shared/durable_file.ts';
+import { SkeinError } from '../../../shared/errors.ts';
+import { binarySize } from '../../../shared/formats/units.ts';
+import { newId } from '../../../shared/ids.ts';
+import { Fields } from '../../../shared/json_fields.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import { MIRRORED_PLACE } from '../marks/api.ts';
+import { LOCAL_DRIVER } from '../../../shared/model/volumes/volume_options.ts';
+import type { Conversion } from '../../../shared/protocol/mirrors.ts';
+import type { Random } from '../../../shared/random.ts';
+import { syncFileSystem } from '../../../shared/system_calls/files.ts';
+import { removeTree } from '../../kernel/files/remove_tree.ts';
+import { MNT, unmountAside } from '../../kernel/mounts/mount.ts';
+import { mountedOf } from '../../kernel/mounts/mount_table.ts';
+import type { LocalVolume } from '../api.ts';
+import { hasEntries } from '../folder_facts.ts';
+import type { LocalVolumes } from '../local_volumes.ts';
+import { requireRoom, usedBytes } from '../move/room.ts';
+import { RECEIPT_FILE } from '../shipped/receive.ts';
+import { NEVER_RESUMED, readIfThere, VOLUME_NAME, type VolumeDefinition } from '../volume_records.ts';
+import type { DiskContent, DiskFiles } from './api.ts';
+import { DRBDSETUP, type Run, runner } from './programs.ts';
+
+/** Writes may be held for long, and a slow disk copies the largest mirror in this time. */
+const STEP_MS = 6 * 3_600_000;
+/** A task that has ended releases its volumes within this time. */
+const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
+const LEAST_FREE_SHARE = 0.1;
+const DATA = '_data';
+const PAPERS = 'volume.json';
+/** Files that are on their way, or replaced. No volume has a name with a dot in front. */
+const PASSING = '.passing';
+
+export interface VolumeFilesDependencies {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly volumes: LocalVolumes;
+  /** Sends SIGKILL to every process of the containers that see one of these folders, or a part of it. */
+  readonly killUsers: (paths: readonly string[]) => Promise<void>;
+}
+
+type Dependencies = VolumeFilesDependencies & { readonly openFiles: () => readonly VolumeFiles[] };
+
+export class VolumeFiles implements DiskFiles {
+  private readonly dependencies: Dependencies;
+  private readonly run: Run;
+  private readonly id: Id;
+  private readonly device: string;
+  private readonly top: string;
+  private readonly folders = new Set<string>();
+  /** Stands for the labels and the receipt that each folder has. */
+  private readonly papers = new Map<string, string>();
+  private readonly leaving = new Set<string>();
+
+  constructor(
+    dependencies: Dependencies,
+    options: { readonly id: Id; readonly device: string; readonly directory: string },
+  ) {
+    this.dependencies = dependencies;
+    this.run = runner(dependencies.clock, STEP_MS);
+    this.id = options.id;
+    this.device = options.device;
+    this.top = join(options.directory, 'disk');
+  }
+
+  /** A discard would punch holes into the files below, and a full node could not fill them again. */
+  async format(): Promise<void> {
+    await this.run(['mkfs.ext4', '-q', '-F', '-b', 4096, '-m', 0, '-E', 'nodiscard', this.device]);
+  }
+
+  async mount(): Promise<void> {
+    if (!(await isMounted(this.top))) {
+      await mkdir(this.top, { recursive: true });
+      await this.run(['mount', '-t', 'ext4', '-o', 'noatime,errors=remount-ro', this.device, this.top]);
+    }
+    const names = (await readdir(this.top)).filter((name) => VOLUME_NAME.test(name));
+    this.folders.clear();
+    this.papers.clear();
+    for (const name of names) {
+      this.folders.add(name);
+    }
+  }
+
+  async install(): Promise<void> {
+    for (const name of this.folders) {
+      await this.installOne(name);
+    }
+  }
+
+  async bind(): Promise<void> {
+    for (const volume of await this.own()) {
+      await this.bindOne(volume);
+    }
+  }
+
+  async evict(): Promise<void> {
+    const paths = (await this.own()).map(({ mountpoint }) => mountpoint);
+    for (const path of await mountedOf(paths)) {
+      await unmountAside(path, MNT.DETACH);
+    }
+    await this.dependencies.killUsers([...paths, this.top]);
+  }
+
+  async unmount(): Promise<void> {
+    if (await isMounted(this.top)) {
+      await this.run(['umount', this.top]);
+    }
+  }
+
+  async uninstall(): Promise<void> {
+    for (const { name, mountpoint } of await this.own()) {
+      await unbind(mountpoint);
+      await this.dependencies.volumes.rewrite(name, async () => 'gone');
+    }
+  }
+
+  /** Both disks are new where they have grown, so nothing is copied. */
+  async grow(): Promise<void> {
+    await this.run([DRBDSETUP, 'resize', this.device, '--assume-clean']);
+    await this.run(['resize2fs', this.device]);
+  }
+
+  async tend(): Promise<void> {
+    for (const volume of (await this.own()).filter(({ name }) => this.folders.has(name))) {
+      await this.writePapers(volume, join(this.top, volume.name));
+    }
+    const { bavail, blocks } = await statfs(this.top);
+    if (bavail < blocks * LEAST_FREE_SHARE) {
+      const [name] = this.folders;
+      throw refusal(
+        `the mirrored disk is nearly full: grow it with \`skein volume mirror --size SIZE ${name}\``,
+      );
+    }
+  }
+
+  async content(): Promise<DiskContent> {
+    const own = (await this.own()).filter(({ name }) => !this.leaving.has(name));
+    const bound = await mountedOf(own.map(({ mountpoint }) => mountpoint));
+    return {
+      folders: [...this.folders].sort(),
+      inside: own
+        .filter(({ mountpoint }) => bound.has(mountpoint))
+        .map(({ name, note }) => ({ name, origin: note?.mark.origin ?? '' })),
+      users: own.flatMap(({ name }) => this.dependencies.volumes.runningOn(name)),
+    };
+  }
+
+  async measure(
+    { volumes, isEnd }: Conversion & { readonly isEnd: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const present = (await this.dependencies.volumes.list()).filter(
+      ({ name, mirror }) => volumes.some((one) => one.name === name) && (mirror === this.id) === isEnd,
+    );
+    const unfit = present.find(
+      (one) =>
+        one.driver !== LOCAL_DRIVER ||
+        one.mirror !== (isEnd ? this.id : undefined) ||
+        Object.keys(one.options).length > 0,
+    );
+    if (unfit !== undefined) {
+      throw refusal(
+        `volume ${unfit.name} has options, a plugin or another mirror: a mirror takes only plain volumes`,
+      );
+    }
+    const [first] = present;
+    const paths = present.map(({ mountpoint }) => mountpoint);
+    const bytes = first === undefined ? 0 : await usedBytes(this.dependencies.clock, paths, signal);
+    if (isEnd && first !== undefined) {
+      await requireRoom(dirname(first.mountpoint), bytes);
+      return;
+    }
+    const { bavail, bsize } = await statfs(this.top);
+    if (bytes > bavail * bsize) {
+      throw refusal(
+        `the files take ${binarySize(bytes)}, and the mirror has room for ${binarySize(bavail * bsize)}: choose a larger size`,
+      );
+    }
+  }
+
+  /** The plain folder is the volume until its record names the mirror. */
+  async putIn(conversion: Conversion, signal: AbortSignal): Promise<void> {
+    const { volumes, clock } = this.dependencies;
+    for (const { name, labels } of conversion.volumes) {
+      if ((await volumes.find(name)) === undefined) {
+        await this.fill({ name, labels, createdAt: clock.now() }, undefined, signal);
+        await this.installOne(name);
+      }
+      await this.whileUnused(name, async (volume) => {
+        if (volume.mirror === this.id) {
+          return undefined;
+        }
+        await this.fill(volume, volume.mountpoint, signal);
+        const note = volume.note && { ...volume.note, place: MIRRORED_PLACE, formerPlaces: [] };
+        return { ...volume, mirror: this.id, ...(note && { note }) };
+      });
+      const volume = await volumes.inspect(name);
+      const passing = join(dirname(volume.mountpoint), PASSING);
+      if (!(await isMounted(volume.mountpoint))) {
+        await removeTree(passing);
+        await rename(volume.mountpoint, passing);
+      }
+      await this.bindOne(volume);
+      await removeTree(passing);
+    }
+  }
+
+  async takeOut(conversion: Conversion, signal: AbortSignal): Promise<void> {
+    for (const { name } of conversion.volumes) {
+      await this.whileUnused(name, async (volume) =>
+        volume.mirror === this.id ? this.copyOut(volume, signal) : undefined,
+      );
+      await this.removeFolder(name);
+    }
+  }
+
+  /** Runs in the volume's turn, before `volume rm`. */
+  async beforeRemoval({ name, mirror, mountpoint }: LocalVolume): Promise<void> {
+    if (mirror === this.id) {
+      await unbind(mountpoint);
+    }
+    await this.removeFolder(name);
+  }
+
+  /**
+   * Runs in the volume's turn. The disk keeps the folder.
+   * @returns the record of a plain volume with the same files
+   */
+  async copyOut(volume: LocalVolume, signal?: AbortSignal): Promise<VolumeDefinition> {
+    const { name, mountpoint } = volume;
+    const passing = join(dirname(mountpoint), PASSING);
+    this.leaving.add(name);
+    try {
+      await removeTree(passing);
+      await this.copy(join(this.top, name, DATA), passing, signal);
+      signal?.throwIfAborted();
+      await unbind(mountpoint);
+    } catch (error) {
+      await removeTree(passing);
+      throw error;
+    } finally {
+      this.leaving.delete(name);
+    }
+    await removeTree(mountpoint);
+    await rename(passing, mountpoint);
+    const { mirror: _, note, ...plain } = volume;
+    const isEmpty = !(await hasEntries(mountpoint));
+    return {
+      ...plain,
+      ...(note && { note: { ...note, formerPlaces: [], ...(isEmpty && { wasEmpty: true }) } }),
+    };
+  }
+
+  private async whileUnused(
+    name: string,
+    change: (volume: LocalVolume) => Promise<VolumeDefinition | undefined>,
+  ) {
+    const { volumes, clock } = this.dependencies;
+    const holder = `mirror ${this.id}`;
+    await volumes.sideWork.claim([name], holder);
+    try {
+      await poll({ clock, ...RELEASE_WAIT }, () => volumes.runningOn(name).length === 0 || undefined);
+      await volumes.rewrite(name, (volume) => {
+        const [user] = volumes.runningOn(name);
+        if (user !== undefined) {
+          throw new SkeinError(
+            'unavailable',
+            'volume-in-use',
+            `container ${user.slice(0, 12)} uses volume ${name}: stop it first`,
+          );
+        }
+        return change(volume);
+      });
+    } finally {
+      volumes.sideWork.release(holder);
+    }
+  }
+
+  /** @param source undefined: the volume is new */
+  private async fill(volume: Papers, source: string | undefined, signal: AbortSignal): Promise<void> {
+    const passing = join(this.top, PASSING);
+    await this.removeFolder(volume.name);
+    await removeTree(passing);
+    await mkdir(passing);
+    try {
+      await (source === undefined
+        ? mkdir(join(passing, DATA), 0o755)
+        : this.copy(source, join(passing, DATA), signal));
+      await this.writePapers(volume, passing);
+      await syncDirectory(passing);
+    } catch (error) {
+      await removeTree(passing);
+      throw error;
+    }
+    await rename(passing, join(this.top, volume.name));
+    await syncDirectory(this.top);
+    this.folders.add(volume.name);
+    // After the abort, a write that has not happened may look like a success.
+    signal.throwIfAborted();
+  }
+
+  private async copy(source: string, target: string, signal: AbortSignal | undefined): Promise<void> {
+    await this.run(
+      ['cp', '--archive', '--sparse=always', '--no-target-directory', '--', source, target],
+      signal,
+    );
+    const folder = await open(target);
+    await syncFileSystem(folder.fd).finally(() => folder.close());
+  }
+
+  private async removeFolder(name: string): Promise<void> {
+    if (this.folders.has(name)) {
+      const passing = join(this.top, `${PASSING}-removed`);
+      await removeTree(passing);
+      await rename(join(this.top, name), passing);
+      await syncDirectory(this.top);
+      this.folders.delete(name);
+      this.papers.delete(name);
+      await removeTree(passing);
+    }
+  }
+
+  private async writePapers({ name, labels, createdAt, mountpoint }: Papers, folder: string): Promise<void> {
+    const receipt = mountpoint && join(dirname(mountpoint), RECEIPT_FILE);
+    const changedAt = receipt && existsSync(receipt) ? (await stat(receipt)).mtimeMs : 0;
+    const text = JSON.stringify({ labels, createdAt });
+    if (this.papers.get(name) !== `${changedAt} ${text}`) {
+      await writeDurably(join(folder, PAPERS), text);
+      await copyIfThere(receipt, join(folder, RECEIPT_FILE));
+      this.papers.set(name, `${changedAt} ${text}`);
+    }
+  }
+
+  /** A volume that the node has under this name is set aside as a plain one, also from another mirror. */
+  private async installOne(name: string): Promise<void> {
+    const { volumes, random } = this.dependencies;
+    const id = newId(random) + NEVER_RESUMED;
+    const papers = new Fields(JSON.parse((await readIfThere(join(this.top, name, PAPERS))) ?? '{}'), PAPERS);
+    await mkdir(volumes.stagingPath(id), { recursive: true, mode: 0o700 });
+    try {
+      const { mountpoint } = await volumes.stage(id, {
+        name,
+        labels: papers.stringMap('labels'),
+        options: {},
+        createdAt: papers.unsigned('createdAt'),
+        mirror: this.id,
+      });
+      await copyIfThere(join(this.top, name, RECEIPT_FILE), join(dirname(mountpoint), RECEIPT_FILE));
+      await volumes.install(id, name);
+      for (const other of this.dependencies.openFiles().filter((files) => files !== this)) {
+        await other.removeFolder(name);
+      }
+    } finally {
+      await removeTree(volumes.stagingPath(id));
+    }
+  }
+
+  private async bindOne({ name, mountpoint }: LocalVolume): Promise<void> {
+    if (this.folders.has(name) && !(await isMounted(mountpoint))) {
+      await mkdir(mountpoint, { recursive: true });
+      await this.run(['mount', '--bind', join(this.top, name, DATA), mountpoint]);
+    }
+  }
+
+  private async own(): Promise<readonly LocalVolume[]> {
+    return (await this.dependencies.volumes.list()).filter(({ mirror }) => mirror === this.id);
+  }
+}
+
+type Papers = Pick<LocalVolume, 'name' | 'labels' | 'createdAt'> & { readonly mountpoint?: string };
+
+async function isMounted(path: string): Promise<boolean> {
+  return (await mountedOf([path])).has(path);
+}
+
+async function unbind(path: string): Promise<void> {
+  if (await isMounted(path)) {
+    await unmountAside(path, MNT.DETACH);
+  }
+}
+
+async function copyIfThere(source: string | undefined, target: string): Promise<void> {
+  const text = source === undefined ? undefined : await readIfThere(source);
+  if (text !== undefined) {
+    await writeDurably(target, text);
+  }
+}
+
+function refusal(reason: string): SkeinError {
+  return new SkeinError('conflict', 'mirror-refused', reason);
+}
