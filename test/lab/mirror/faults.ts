@@ -1,6 +1,7 @@
 // The faults that a mirror must outlive without a person. Each ends with all hosts up and all links healed.
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Random, randomInt } from '../../../shared/random.ts';
+import { Background } from '../../cluster/support/background.ts';
 import { type Host, lab } from '../../cluster/support/lab.ts';
 import { shell } from '../support/kernel.ts';
 import type { MirrorJson, MirrorScene } from './scene.ts';
@@ -68,6 +69,20 @@ async function blinks({ random, home, mirror }: Stage): Promise<void> {
   await lab.heal();
 }
 
+const FLUSH_FOR_EVER = `const file = fs.openSync('/var/lib/skein/volumes/shop_data/_data');
+fs.writeSync(1, 'flushing');
+for (;;) fs.fsyncSync(file);`;
+
+/** DRBD would never end a flush that is under way when the link breaks. No signal could then end the program. */
+async function duringFlush(stage: Stage, fault: () => Promise<void>): Promise<void> {
+  const flusher = await Background.start(stage.home, ['nice', 'node', '-e', FLUSH_FOR_EVER], 'flushing');
+  try {
+    await fault();
+  } finally {
+    await flusher.end();
+  }
+}
+
 export const FAULTS = {
   'the home loses power': (stage) => dies(stage, stage.home),
   'the mirror loses power': (stage) => dies(stage, stage.mirror),
@@ -90,6 +105,7 @@ export const FAULTS = {
     await lab.heal();
   },
   'the link breaks for a moment': blinks,
+  'the mirror loses power during a flush': (stage) => duringFlush(stage, () => dies(stage, stage.mirror)),
   "the home's disk fails": (stage) => diskFails(stage, stage.home),
   "the mirror's disk fails": (stage) => diskFails(stage, stage.mirror),
   'the home loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.home)),
