@@ -29,7 +29,7 @@ export function drbdProblem(node: Node): string | undefined {
     return tooOld;
   }
   if (!has(MIRROR_PLUGIN.kernel)) {
-    return `the kernel of ${hostname} has no DRBD 8.4: boot Debian's kernel, or on Ubuntu install linux-modules-extra`;
+    return `the kernel of ${hostname} has no DRBD 8.4, or is older than Linux 6: boot the kernel of Debian 12 or later, or on Ubuntu 24.04 install linux-modules-extra`;
   }
   return has(MIRROR_PLUGIN.programs)
     ? undefined

@@ -37,6 +37,8 @@ export class Backing {
   }
 
   async open(): Promise<BackingDevices> {
+    // No flush comes from above, so each write must be durable when it ends. A copy of the file would lack this flag.
+    await this.run(['chattr', '+S', this.files.data]);
     const deviceOf = async (file: string) =>
       (await this.devicesOf(file))[0] ??
       this.run(['losetup', '--find', '--show', '--direct-io=on', '--sector-size', 512, file]);

@@ -11,7 +11,9 @@ import { runTool } from '../tool.ts';
 /** Debian keeps the drbdsetup for version 8.4 in a folder of its own. */
 const FOLDERS = ['/usr/sbin', '/sbin', '/usr/bin', '/bin', '/usr/lib/drbd', '/lib/drbd'];
 export const DRBDSETUP = 'drbdsetup-84';
-const NEEDED = [DRBDSETUP, 'drbdmeta', 'mkfs.ext4', 'resize2fs'];
+const NEEDED = [DRBDSETUP, 'drbdmeta', 'chattr', 'mkfs.ext4', 'resize2fs'];
+/** Before that version, a loop device with direct I/O ignores `chattr +S`, and a power cut would lose writes. */
+const LEAST_LINUX = 6;
 const NEVER = new AbortController().signal;
 
 export type Run = (
@@ -22,9 +24,8 @@ export type Run = (
 /** What this node lists among its plugins. */
 export function mirrorPlugins(): readonly EnginePlugin[] {
   const { type, kernel, programs } = MIRROR_PLUGIN;
-  const hasKernel = ['/sys/module/drbd', `/lib/modules/${release()}/kernel/drivers/block/drbd`].some(
-    existsSync,
-  );
+  const places = ['/sys/module/drbd', `/lib/modules/${release()}/kernel/drivers/block/drbd`];
+  const hasKernel = Number.parseInt(release(), 10) >= LEAST_LINUX && places.some(existsSync);
   return [
     ...(hasKernel ? [{ type, name: kernel }] : []),
     ...(NEEDED.every(pathOf) ? [{ type, name: programs }] : []),

@@ -32,6 +32,8 @@ import { DRBDSETUP, type Run, runner } from './programs.ts';
 const STEP_MS = 6 * 3_600_000;
 /** A task that has ended releases its volumes within this time. */
 const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
+/** The last two keep every flush from DRBD, which can lose one for ever. `Backing` makes each write durable without. */
+const MOUNT_OPTIONS = 'noatime,errors=remount-ro,barrier=0,noinit_itable';
 const LEAST_FREE_SHARE = 0.1;
 const DATA = '_data';
 const PAPERS = 'volume.json';
@@ -78,7 +80,7 @@ export class VolumeFiles implements DiskFiles {
   async mount(): Promise<void> {
     if (!(await isMounted(this.top))) {
       await mkdir(this.top, { recursive: true });
-      await this.run(['mount', '-t', 'ext4', '-o', 'noatime,errors=remount-ro', this.device, this.top]);
+      await this.run(['mount', '-t', 'ext4', '-o', MOUNT_OPTIONS, this.device, this.top]);
     }
     const names = (await readdir(this.top)).filter((name) => VOLUME_NAME.test(name));
     this.folders.clear();
