@@ -70,17 +70,21 @@ async function blinks({ random, home, mirror }: Stage): Promise<void> {
 }
 
 const FLUSH_FOR_EVER = `const file = fs.openSync('/var/lib/skein/volumes/shop_data/_data');
-fs.writeSync(1, 'flushing');
-for (;;) fs.fsyncSync(file);`;
+const flush = () => fs.fsync(file, flush);
+for (let count = 0; count < 4; count += 1) flush();
+console.log('flushing');`;
 
 /** DRBD would never end a flush that is under way when the link breaks. No signal could then end the program. */
-async function duringFlush(stage: Stage, fault: () => Promise<void>): Promise<void> {
-  const flusher = await Background.start(stage.home, ['nice', 'node', '-e', FLUSH_FOR_EVER], 'flushing');
+async function duringFlush(stage: Stage): Promise<void> {
+  const flusher = await Background.start(stage.home, ['node', '-e', FLUSH_FOR_EVER], 'flushing');
   try {
-    await fault();
+    await lab.kill(stage.mirror);
+    await aloneOn(stage, stage.home);
   } finally {
     await flusher.end();
   }
+  await survives(stage, stage.home);
+  await lab.boot(stage.mirror);
 }
 
 export const FAULTS = {
@@ -105,7 +109,7 @@ export const FAULTS = {
     await lab.heal();
   },
   'the link breaks for a moment': blinks,
-  'the mirror loses power during a flush': (stage) => duringFlush(stage, () => dies(stage, stage.mirror)),
+  'the mirror loses power during a flush': duringFlush,
   "the home's disk fails": (stage) => diskFails(stage, stage.home),
   "the mirror's disk fails": (stage) => diskFails(stage, stage.mirror),
   'the home loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.home)),
