@@ -63,6 +63,9 @@ on_newest_node() {
   PATH=$reports/bin:$PATH suite node-26-cluster 300 --config test/cluster.config.ts test/compat/any_node.test.ts
 }
 
+# Unit tests that have a long form. test/cluster.config.ts lists the others.
+LONGER_UNITS=(test/fuzz/fuzz.test.ts test/compose/agreement.test.ts census.test.ts many_nodes.test.ts worker/proxy/test/)
+
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
@@ -133,7 +136,7 @@ else
   on_newest_node
   await_simulator
   if [ "$form" = long ]; then
-    SKEIN_LONG_TESTS=1 suite fuzz 300 --config vitest.config.ts test/fuzz/fuzz.test.ts
+    SKEIN_LONG_TESTS=1 suite long-unit 1800 --config vitest.config.ts "${LONGER_UNITS[@]}"
     # These files take hours on a busy machine. The limit only ends a run that hangs.
     SKEIN_LONG_TESTS=1 suite force 28800 --config test/cluster.config.ts
   fi
