@@ -92,7 +92,12 @@ describe.runIf(COMPOSE)('skein and Docker Compose agree on', () => {
 
   it('random commands', () =>
     expectAgreement({
-      'compose.yaml': fileOf(sample(commandLine, 150).map((command) => ({ image: command || 'a', command }))),
+      'compose.yaml': fileOf(
+        ['a 2>b', 'a 2b>c', ...sample(commandLine, 150)].map((command) => ({
+          image: command || 'a',
+          command,
+        })),
+      ),
     }));
 
   it('random merges', () =>

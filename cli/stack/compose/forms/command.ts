@@ -28,7 +28,7 @@ function wordsOf(line: string, tree: Tree): string[] {
         tree,
         `no shell runs this command, so it ends before the ${sign}. Put that in quotes, or use sh -c '…'`,
       );
-      word = sign === '>' && /^\d/.test(word ?? '') ? undefined : word;
+      word = sign === '>' && /^\d+$/.test(word ?? '') ? undefined : word;
       break;
     } else if (closer === '' && ' \t\r\n'.includes(sign)) {
       if (word !== undefined) {
