@@ -54,6 +54,9 @@ describe.runIf(HAS_TOOLS)('rclone as a volume plugin', () => {
     await expect.poll(() => readFileSync(`${SERVER}/note`, 'utf8')).toBe('kept\n');
     expect(existsSync(`${SERVER}/cgi-bin/index.cgi`)).toBe(true);
     expect(await folder.skein('stack deploy --dry-run shop')).not.toContain('update');
+    const elsewhere = { ...files, driver_opts: { remote: `${SERVER}/other` } };
+    folder.write(compose({ writer }, { volumes: { files: elsewhere } }));
+    await expect(folder.skein('stack deploy --dry-run shop')).rejects.toThrow('exists with other options');
     expect((await skein('h1', 'volume move shop_files h1')).stderr).toContain(
       'the plugin rclone has its data',
     );

@@ -88,6 +88,79 @@ test.each([
   },
 );
 
+const at = (remote: string) => mounting('data', { driver: { name: 'rclone', options: { remote } } });
+const OTHER_OPTIONS =
+  'volume data exists with other options, and its plugin rclone cannot change them: keep those of service web, or use another name';
+const answerOf = (call: Promise<unknown>) => call.then(() => 'accepted', String);
+
+/** The service web mounts the volume with the remote `secret-c`. */
+async function withRemote() {
+  const scene = await harness();
+  const { api, context, store } = scene;
+  const { service } = await api.createService({ spec: at('secret-c') }, context);
+  const request = (spec: ServiceSpec, rollback: 'none' | 'previous' = 'none') => {
+    const version = store.view.byName('service', spec.name)[0]?.meta.version ?? 0;
+    return { ref: spec.name, version, spec, rollback };
+  };
+  const run = ({ task: spec }: ServiceSpec) => {
+    const base = task({ id: 't1', serviceId: service.id, nodeId: 'n1', spec });
+    return store.update((tx) => tx.create('task', { ...base, status: { ...base.status, state: 'running' } }));
+  };
+  return { ...scene, request, run };
+}
+
+test.each([
+  ['a node reports', 'changes', at('secret-d'), OTHER_OPTIONS],
+  ['a task has used', 'changes', at('secret-d'), OTHER_OPTIONS],
+  ['a task has used', 'drops', mounting('data', RCLONE), OTHER_OPTIONS],
+  ['a task has used', 'keeps', at('secret-c'), 'accepted'],
+  ['a task has used', 'leaves to the volume', mounting('data'), 'accepted'],
+  ['no node has', 'changes', at('secret-d'), 'accepted'],
+])('%s the volume of a plugin, and a spec %s its options', async (evidence, _, spec, expected) => {
+  const { api, context, volumes, request, run } = await withRemote();
+  volumes.replace('n1', evidence === 'a node reports' ? [REPORTED] : []);
+  if (evidence === 'a task has used') {
+    await run(at('secret-c'));
+  }
+  const answers = [
+    await answerOf(api.tryUpdateService(request(spec), context)),
+    await answerOf(api.updateService(request(spec), context)),
+  ];
+  expect(answers).toEqual([expect.stringContaining(expected), expect.stringContaining(expected)]);
+  expect(answers.join()).not.toContain('secret');
+});
+
+test.each([
+  ['other options', at('secret-d'), OTHER_OPTIONS],
+  ['the same options', at('secret-c'), 'accepted'],
+  ['no driver', mounting('data'), 'accepted'],
+])('a second service mounts the volume of a plugin with %s', async (_, spec, expected) => {
+  const { api, context, volumes } = await withRemote();
+  volumes.replace('n1', [REPORTED]);
+  expect(await answerOf(api.createService({ spec: { ...spec, name: 'second' } }, context))).toContain(
+    expected,
+  );
+});
+
+test('a second service follows the corrected options of the first', async () => {
+  const { api, context, request, run } = await withRemote();
+  await api.createService({ spec: { ...at('secret-c'), name: 'second' } }, context);
+  await api.updateService(request(at('secret-d')), context);
+  await run(at('secret-d'));
+  const update = request({ ...at('secret-d'), name: 'second' });
+  expect(await answerOf(api.updateService(update, context))).toBe('accepted');
+});
+
+test.each(['previous', 'none'] as const)(
+  'a service may return to its last options (rollback: %s)',
+  async (way) => {
+    const { api, context, request, run } = await withRemote();
+    await api.updateService(request(at('secret-d')), context);
+    await run(at('secret-d'));
+    expect(await answerOf(api.updateService(request(at('secret-c'), way), context))).toBe('accepted');
+  },
+);
+
 test('a node learns which plugin has a volume', async () => {
   const { api, context, volumes } = await harness();
   volumes.replace('n1', [REPORTED]);

@@ -40,6 +40,7 @@ import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
 import { checkHomes } from '../checks/homes.ts';
 import { checkDrivers } from '../checks/volume_drivers.ts';
+import { checkPluginOptions } from '../checks/plugin_options.ts';
 import { judgeProcessors } from '../checks/processors.ts';
 import { checkDomains } from '../checks/domains.ts';
 import { changeSpec, checkUnchangeable, rollBack } from './service_change.ts';
@@ -232,6 +233,7 @@ function decideCreation(
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
   checkDrivers(sources, spec);
+  checkPluginOptions(sources, spec);
   checkHomes({ view, now }, undefined, service);
   return {
     service: afterRequest(undefined, service, now),
@@ -263,6 +265,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
     ...versionNotes(view, service.spec, changed.spec),
   ];
   checkDrivers(sources, changed.spec, service);
+  checkPluginOptions(sources, changed.spec, service);
   const switched = stoppedOrStarted(service, changed.spec, now);
   if (switched !== undefined) {
     return { service: switched, warnings };
