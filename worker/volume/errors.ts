@@ -43,6 +43,14 @@ export function volumeDiffers(name: string, reason: string): SkeinError {
   );
 }
 
+export function pluginVolumeDiffers(name: string, plugin: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    'volume-differs',
+    `volume ${name} exists on this node with other options, and its plugin ${plugin} cannot change them: keep the options, or use another name. Or first remove the services and containers that mount it, and then the volume on each node. The plugin may then delete its data`,
+  );
+}
+
 export function badVolume(message: string): SkeinError {
   return new SkeinError('invalid', 'bad-volume', message);
 }

@@ -5,7 +5,7 @@ import { Turns } from '../../../shared/async/turns.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { CreateVolume, LocalVolume } from '../api.ts';
-import { externalMissing, volumeDiffers, volumeOfOtherDriver } from '../errors.ts';
+import { externalMissing, pluginVolumeDiffers, volumeOfOtherDriver } from '../errors.ts';
 import { VOLUME_NAME, type VolumeRecords } from '../volume_records.ts';
 import type { PluginWatch } from './plugin_watch.ts';
 
@@ -52,7 +52,7 @@ export class PluginVolumes {
       if (!isThere) {
         await plugin.create(name, options);
       } else if (known && Object.keys(known.options).length > 0 && !same(options, known.options)) {
-        throw volumeDiffers(name, `its plugin ${driver} cannot change them`);
+        throw pluginVolumeDiffers(name, driver);
       } else if (known && !known.isFound) {
         return known;
       }

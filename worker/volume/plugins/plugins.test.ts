@@ -124,7 +124,9 @@ describe('a volume of a plugin', () => {
     const options = { type: 'tmpfs', size: 'large' };
     await Promise.all([create('data', { options }), create('data', { options })]);
     expect(plugin.calls.filter((call) => call === 'Create data')).toHaveLength(1);
-    await expect(create('data', { options: { size: '1' } })).rejects.toThrow('cannot change them');
+    await expect(create('data', { options: { size: '1' } })).rejects.toThrow(
+      /cannot change them.*remove the services.*may then delete its data/,
+    );
     await restart();
     expect((await volumes.prune(() => true, never)).names).toEqual([]);
     expect(plugin.volumes.get('data')).toEqual(options);
