@@ -6,7 +6,7 @@ import type { Node, Platform } from '../../shared/model/node.ts';
 import { placementAllows, unmetConstraints } from '../../shared/model/placement/placement_allows.ts';
 import { canRun, processorName } from '../../shared/model/placement/processor.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
-import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
+import { foreignDrivers, missingDrivers } from '../../shared/model/placement/volume_drivers.ts';
 import { fitsBeside, NO_RESOURCES, reservationsOf } from '../../shared/model/placement/resource_math.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
@@ -164,19 +164,6 @@ function needs({ placement }: TaskSpec, nodes: readonly Node[]): string {
   const text = all.slice(0, MAX_NAMED_CONSTRAINTS).join(' and ');
   const isCut = all.length > MAX_NAMED_CONSTRAINTS || text.length > MAX_NEEDS_LENGTH;
   return `: needs ${text.slice(0, MAX_NEEDS_LENGTH)}${isCut ? ' …' : ''}`;
-}
-
-export function missingDrivers(spec: TaskSpec, node: Node): readonly string[] {
-  const plugins = node.description?.engine.plugins ?? [];
-  return foreignDrivers(spec).filter(
-    (driver) => !plugins.some(({ type, name }) => type === 'Volume' && pluginOf(name) === driver),
-  );
-}
-
-/** Drivers that a node has only by a plugin. */
-function foreignDrivers({ container }: TaskSpec): readonly string[] {
-  const plugins = container.mounts.map(({ volume }) => pluginOf(volume?.driver?.name));
-  return plugins.filter((plugin) => plugin !== undefined);
 }
 
 /** The last answer for each list. Specs never change in place, and most nodes have the same platform. */

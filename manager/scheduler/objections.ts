@@ -20,7 +20,8 @@ import {
 import { processorOf } from '../../shared/model/placement/processor.ts';
 import { absence } from '../../shared/task_volumes.ts';
 import { beginningOf } from '../../shared/text.ts';
-import { type Filter, imageProcessor, missingDrivers } from './filters.ts';
+import { missingDrivers } from '../../shared/model/placement/volume_drivers.ts';
+import { type Filter, imageProcessor } from './filters.ts';
 import type { Demand } from './group.ts';
 import type { NodeEntry } from './node_entry.ts';
 

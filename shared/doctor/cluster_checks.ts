@@ -21,6 +21,7 @@ import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, START_DAEMON } from './finding.ts';
 import { checkLoneImages } from './image_checks.ts';
+import { checkPlugins } from './plugin_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { checkServices } from './service_checks.ts';
 import type { Release } from '../model/stack.ts';
@@ -61,6 +62,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkManagers(cluster),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...checkData(cluster.copies ?? []),
+    ...checkPlugins(cluster.nodes, cluster.tasks),
     ...checkSharing(cluster.copies ?? []),
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
     ...checkDomains(cluster.domains ?? NO_DOMAINS),
