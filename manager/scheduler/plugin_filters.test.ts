@@ -16,16 +16,18 @@ const EXTERNAL = {
 };
 
 /** Both nodes have the plugin, and only n2 has the volume. */
-async function scene(state: 'ready' | 'down' | 'unknown', volume?: Mount['volume']) {
+async function scene(state: 'ready' | 'drained' | 'down' | 'unknown', volume?: Mount['volume']) {
   const { store, volumes } = await harness();
   const resources = new NodeResources(seededRandom(3));
   for (const id of ['n1', 'n2']) {
-    const { description, status } = node({ id });
+    const { description, status, spec } = node({ id });
+    const own = id === 'n2' ? state : 'ready';
     const plugins = [{ type: 'Volume', name: 'rclone' }];
     resources.putNode(
       node({
         id,
-        status: { ...status, state: id === 'n2' ? state : 'ready' },
+        spec: { ...spec, availability: own === 'drained' ? 'drain' : 'active' },
+        status: { ...status, state: own === 'drained' ? 'ready' : own },
         ...(description && { description: { ...description, engine: { ...description.engine, plugins } } }),
       }),
     );
@@ -48,6 +50,7 @@ test.each([
   ['no driver', 'down', undefined, /volume data of the plugin rclone is missing on 1 node/],
   ['no driver', 'unknown', undefined, /waiting until all nodes have reported/],
   ['an external volume', 'ready', EXTERNAL, /^n2 n2$/],
+  ['an external volume', 'drained', EXTERNAL, /volume data of the plugin rclone is missing on 1 node/],
   ['an external volume', 'down', EXTERNAL, /^n1 n1$/],
 ] as const)('tasks name %s, and the node with the volume is %s', async (_, state, volume, expected) => {
   const { resources, spec, sources } = await scene(state, volume);
@@ -55,6 +58,13 @@ test.each([
   const { assignments, unplaced } = placeGroup(resources, tasks, 0, sources);
   const results = [...assignments.map((one) => one.nodeId), ...unplaced.map((one) => one.explanation)];
   expect(results.join(' ')).toMatch(expected);
+});
+
+test('tasks leave a drained node once another node reports their external volume', async () => {
+  const { resources, spec, sources } = await scene('drained', EXTERNAL);
+  sources.places.change('n1', [REPORTED], []);
+  const { assignments } = placeGroup(resources, [task({ id: 't1', spec })], 0, sources);
+  expect(assignments).toMatchObject([{ nodeId: 'n1' }]);
 });
 
 test('a global task without a driver waits on a node that lacks the volume', async () => {

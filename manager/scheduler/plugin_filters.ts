@@ -7,7 +7,6 @@ import { suitsTask } from '../../shared/model/placement/processor.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import { once } from '../../shared/once.ts';
-import { absence } from '../../shared/task_volumes.ts';
 import { bindingCopies } from '../homes/records.ts';
 import type { DataSources } from './data_placement.ts';
 import { type Filter, onNodes } from './filters.ts';
@@ -25,12 +24,15 @@ export function neededVolumes(sources: DataSources, spec: TaskSpec): readonly Fi
     .map(({ source }) => having(sources, source));
 }
 
-/** For external volumes. If no suitable node reports one, any node may try, because its plugin may know more by now. */
+/**
+ * For external volumes. If no suitable node that is up reports one, any node may try, because its plugin may know more by now.
+ * A drained or paused node counts, so its tasks wait until another node reports the volume.
+ */
 export function wishedVolumes(sources: DataSources, spec: TaskSpec): readonly Filter[] {
   const { places, resources } = sources;
   const isAtHand = ({ source }: Mount) =>
     [...resources.nodes()].some(
-      ({ node }) => places.get(node.id, source) && absence(node) === undefined && suitsTask(spec, node),
+      ({ node }) => places.get(node.id, source) && node.status.state === 'ready' && suitsTask(spec, node),
     );
   return namedVolumes(spec)
     .filter(({ volume }) => pluginOf(volume?.driver?.name) && volume?.labels[EXTERNAL_LABEL] !== undefined)
