@@ -6,8 +6,9 @@ import { Client } from '../client/client.ts';
 import { DEFAULT_HOST } from '../client/host.ts';
 import { destinationArguments, type SshTarget } from '../client/ssh.ts';
 import type { Context } from '../context.ts';
-import { CliError } from '../errors.ts';
+import { CliError, messageOf } from '../errors.ts';
 import { readHidden } from '../hidden_input.ts';
+import { refusalText } from './login_refusal.ts';
 
 /** Enough to send the package over a slow line, and for apt to wait for its lock. */
 const SCRIPT_LIMIT_MS = 3_600_000;
@@ -54,8 +55,16 @@ export class Login {
 
   /** Connects, and finds the way to root. On a terminal it may ask questions. */
   async start(): Promise<void> {
-    const answer = await this.run(WHO_AM_I);
+    const answer = await this.run(WHO_AM_I).catch((error: unknown) => {
+      throw new CliError(refusalText(messageOf(error), this.options), { cause: error });
+    });
     const [, way, , , address = ''] = /^login .*/m.exec(answer)?.[0].split(' ') ?? [];
+    if (way === undefined) {
+      // Older cloud images refuse root with exit code 0.
+      throw new CliError(
+        refusalText(answer.slice(-SAID_MAX).trim() || 'the login runs no commands', this.options),
+      );
+    }
     this.sshAddress = address;
     if (way === 'sudo') {
       this.sudo = ['sudo', '-n'];
@@ -162,12 +171,9 @@ export function outputOf(child: ChildProcessWithoutNullStreams): Promise<string>
         resolve(output);
         return;
       }
-      const advice = said.includes('Host key verification failed')
-        ? '\nLog in with ssh once, and compare the fingerprint with that of the server.'
-        : '';
       // A cloud image that refuses root names the right user on standard output.
       const words = code === EXIT_ROOT_REFUSED ? output.slice(-SAID_MAX) : said;
-      reject(new CliError((words.trim() || `ssh ended with ${code ?? signal}`) + advice));
+      reject(new CliError(words.trim() || `ssh ended with ${code ?? signal}`));
     });
   }).finally(() => clearTimeout(timer));
 }

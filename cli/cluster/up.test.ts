@@ -20,14 +20,29 @@ it.each([
   expect(ran).toEqual({ code, stdout: '', stderr: expect.stringContaining(text) });
 });
 
-it('passes on the user that a cloud image names when it refuses root', async () => {
+const USE_ADMIN = 'Please login as the user "admin" rather than the user "root".';
+const DENIED = 'Permission denied (publickey).';
+
+it.each([
+  ['root@a', 'echo "Log in as debian."; exit 142', 'root@a: Log in as debian.'],
+  ['root@a', `echo '${USE_ADMIN}'; exit 142`, `root@a: ${USE_ADMIN}\nUse admin@a. That user needs sudo.`],
+  [
+    'root@a:2222',
+    `echo '${USE_ADMIN}'`,
+    `root@a:2222: ${USE_ADMIN}\nUse admin@a:2222. That user needs sudo.`,
+  ],
+  ['root@a', `echo 'root@a: ${DENIED}' >&2; exit 255`, `root@a: ${DENIED}\nGive ssh the right key`],
+  ['root@a', `echo 'me@jump: ${DENIED}' >&2; exit 255`, `root@a: me@jump: ${DENIED}`],
+  ['root@a', 'echo "Host key verification failed." >&2; exit 255', 'compare the fingerprint'],
+])('says why the login of %s fails when ssh does: %s', async (host, script, text) => {
   const folder = mkdtempSync(`${tmpdir()}/skt-up-`);
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(`${folder}/ssh`, '#!/bin/sh\necho "Log in as debian."; exit 142\n', { mode: 0o755 });
+  writeFileSync(`${folder}/ssh`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   writeFileSync(`${folder}/skein_1.2.0_amd64.deb`, '');
-  const line = ['cluster', 'up', '--dry-run', `--package=${folder}/skein_1.2.0_amd64.deb`, 'root@a'];
+  const line = ['cluster', 'up', '--dry-run', `--package=${folder}/skein_1.2.0_amd64.deb`, host];
   const { code, stderr } = await skein(line, { env: { PATH: folder } });
-  expect([code, stderr]).toEqual([1, expect.stringContaining('root@a: Log in as debian.')]);
+  expect([code, stderr]).toEqual([1, expect.stringContaining(text)]);
+  expect(stderr).not.toContain('root@a: root@a');
 });
 
 it('warns of programs that are missing or too old', () => {
