@@ -3,6 +3,11 @@
 #   deploy/package-cli.sh [FOLDER]     writes skein-cli-VERSION.tgz (default: here), from the present build
 set -eu
 umask 022
+usage='usage: deploy/package-cli.sh [FOLDER]'
+case ${1:-} in
+  -h | --help) echo "$usage"; exit 0 ;;
+  -*) echo "$usage" >&2; exit 2 ;;
+esac
 mkdir -p "${1:-.}"
 out=$(cd "${1:-.}" && pwd)
 cd "$(dirname "$0")/.."

@@ -1,16 +1,34 @@
 #!/usr/bin/env bash
 # Makes two packages for each processor, which bring their own Node.js: a Debian package, and a tar archive for other systems.
-#   deploy/package.sh [FOLDER [ARCH…]]     writes skein_VERSION_ARCH.deb and skein-VERSION-linux-ARCH.tar.gz
-# The defaults are this folder, and both amd64 and arm64. It also writes skein-cli-VERSION.tgz, by deploy/package-cli.sh.
+# It also writes skein-cli-VERSION.tgz, by deploy/package-cli.sh.
 # Needs npm, curl and dpkg-deb. It runs no program of another processor.
-# SKEIN_PACKAGE_NODE chooses another release line of Node.js than that of deploy/fetch-node.sh.
 set -euo pipefail
 umask 022
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
-out=$(realpath -m "${1:-.}")
 
 say() { printf '==> %s\n' "$*"; }
 die() { printf 'package: %s\n' "$*" >&2; exit 1; }
+usage() {
+  cat <<'END'
+usage: deploy/package.sh [FOLDER [ARCH…]]
+Writes skein_VERSION_ARCH.deb, skein-VERSION-linux-ARCH.tar.gz and skein-cli-VERSION.tgz.
+  FOLDER   gets the files. A relative path begins at the clone, which is the default
+  ARCH     amd64 or arm64. The default is both
+SKEIN_PACKAGE_NODE chooses another release line of Node.js than that of deploy/fetch-node.sh.
+END
+}
+for word in "$@"; do
+  case $word in
+    -h | --help) usage; exit 0 ;;
+    -*) usage >&2; exit 2 ;;
+  esac
+done
+case ${1:-} in
+  amd64 | x86_64 | x64) die "$1 is a processor, and the folder comes first: run deploy/package.sh . amd64" ;;
+  arm64 | aarch64) die "$1 is a processor, and the folder comes first: run deploy/package.sh . arm64" ;;
+esac
+
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+out=$(realpath -m "${1:-.}")
 command -v dpkg-deb >/dev/null || die "dpkg-deb is missing: run this on Debian or Ubuntu"
 own_architecture=$(dpkg --print-architecture)
 architectures=("${@:2}")
