@@ -6,6 +6,7 @@ import { MIB, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirr
 import { type Cargo, targetProblem } from '../data_moves/plan/move_plan.ts';
 import { allows, type HomeSources, type Site, siteOf } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
+import type { MirrorReports } from '../store/mirror_reports.ts';
 import { endsOf } from './records.ts';
 
 /** With fewer, the death of a host can take the majority with it. Nobody could then decide who goes on. */
@@ -36,10 +37,17 @@ export function drbdProblem(node: Node): string | undefined {
     : `${hostname} lacks the programs of a mirror: run \`apt-get install drbd-utils e2fsprogs\` there`;
 }
 
-/** Why no two nodes that the constraints allow can have a disk. */
-export function nodesProblem(view: ReadView, constraints: readonly string[]): string | undefined {
+/**
+ * Why no two nodes that the constraints allow can have a disk.
+ * @param lackOfRoom why the disk does not fit on this node
+ */
+export function nodesProblem(
+  view: ReadView,
+  constraints: readonly string[],
+  lackOfRoom: (site: Site) => string | undefined,
+): string | undefined {
   const allowed = [...view.all('node')].filter(({ id }) => allows(view, constraints, siteOf(view, id)));
-  const problems = allowed.map(drbdProblem);
+  const problems = allowed.map((node) => drbdProblem(node) ?? lackOfRoom(siteOf(view, node.id)));
   if (allowed.length < 2) {
     return 'the constraints of its service allow no second node: widen them';
   }
@@ -49,17 +57,21 @@ export function nodesProblem(view: ReadView, constraints: readonly string[]): st
 /** @param bytes that the node must find room for */
 export function diskProblem({ view, places }: HomeSources, site: Site, bytes: number): string | undefined {
   const node = view.get('node', site.nodeId);
-  if (node === undefined || node.status.state === 'down') {
-    return `${site.hostname} is ${node === undefined ? 'not in the cluster' : 'down'}`;
+  if (node === undefined) {
+    return `${site.hostname} is not in the cluster: choose another node`;
   }
-  const free = places.mirrors.freeBytes(site.nodeId) ?? Number.POSITIVE_INFINITY;
-  const lacksRoom = bytes > 0 && free < bytes + RESERVE_BYTES;
-  return (
-    drbdProblem(node) ??
-    (lacksRoom
-      ? `${site.hostname} has ${binarySize(free)} free, and the mirror needs ${binarySize(bytes + RESERVE_BYTES)}: make room, or choose a smaller size`
-      : undefined)
-  );
+  if (node.status.state === 'down') {
+    return `${site.hostname} is down: bring it back, or choose another node`;
+  }
+  return drbdProblem(node) ?? roomProblem(places.mirrors, site, bytes);
+}
+
+/** A node that has not told its room yet counts as roomy. */
+export function roomProblem(reports: MirrorReports, site: Site, bytes: number): string | undefined {
+  const free = reports.freeBytes(site.nodeId) ?? Number.POSITIVE_INFINITY;
+  return bytes > 0 && free < bytes + RESERVE_BYTES
+    ? `${site.hostname} has ${binarySize(free)} free, and the mirror needs ${binarySize(bytes + RESERVE_BYTES)}: make room, or choose a smaller size`
+    : undefined;
 }
 
 type Planned = Pick<Mirror, 'home' | 'sizeBytes' | 'former'> & Partial<Pick<Mirror, 'mirror'>>;

@@ -24,7 +24,7 @@ export function wantsMirror(task: Task): boolean {
 }
 
 /** The sum of its volumes' labels, because they share one disk. 0 if none has the label. */
-export function labelledBytes({ names, tasks }: Cargo): number {
+export function labelledBytes({ names, tasks }: Pick<Cargo, 'names' | 'tasks'>): number {
   const uses = tasks.flatMap(dataUses);
   const sizesOf = (name: string) =>
     uses.filter((use) => use.name === name).map(({ labels }) => sizeByLabel(labels));

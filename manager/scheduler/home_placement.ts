@@ -19,10 +19,11 @@ import { isSingle } from '../homes/claims.ts';
 import { type Destination, isSomewhere } from '../homes/destination.ts';
 import { restoreWaitMs } from '../homes/marks.ts';
 import { copyOn } from '../homes/records.ts';
+import { siteOf } from '../homes/whereabouts.ts';
 import { moveHold } from '../data_moves/plan/move_hold.ts';
-import { drbdProblem } from '../mirrors/fitness.ts';
+import { drbdProblem, roomProblem } from '../mirrors/fitness.ts';
 import { mirrorOf } from '../mirrors/records.ts';
-import { hasMirrorLabel, wantsMirror } from '../mirrors/labels.ts';
+import { hasMirrorLabel, labelledBytes, wantsMirror } from '../mirrors/labels.ts';
 import { choiceText, foundWaitText, homeWaitText } from '../advice/waiters.ts';
 import type { Findings } from '../store/path_survey.ts';
 import { type DataNode, type DataSources, type Terms, without } from './data_placement.ts';
@@ -183,7 +184,7 @@ export class HomePlacement {
     folders: readonly Findings[],
     among?: ReadonlySet<Id>,
   ): DataNode {
-    const { view, resources } = this.on;
+    const { view, resources, places } = this.on;
     const avoided = new Set(data.flatMap((one) => one.avoided.map(({ nodeId }) => nodeId)));
     const services = group.serviceIds.flatMap((id) => view.get('service', id) ?? []);
     const isMirrored = wantsMirror(task) || services.some(({ spec }) => hasMirrorLabel(spec));
@@ -196,10 +197,12 @@ export class HomePlacement {
       return { kind: 'anywhere' };
     }
     const near = new Set(group.near);
+    const mirrorBytes = labelledBytes({ names: data.map(({ name }) => name), tasks: [task] });
     const wishes: readonly ((entry: NodeEntry) => boolean)[] = [
       ({ node }) => !isMirrored || drbdProblem(node) === undefined,
       // The disk may have been made for a task that was replaced before its start.
       ({ node }) => data.some(({ name }) => mirrorOf(view, name, node.id)),
+      ({ node }) => roomProblem(places.mirrors, siteOf(view, node.id), mirrorBytes) === undefined,
       (entry) => entry.penalty(this.demand, this.now) === 0,
       ({ node }) => services.every(({ spec }) => suitsTask(spec.task, node)),
       ({ node }) => near.has(node.id),

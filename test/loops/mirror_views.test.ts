@@ -12,6 +12,7 @@ import { Timeline } from '../../manager/overview/timeline.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { DiskReport } from '../../shared/protocol/mirrors.ts';
+import { diskReport } from '../support/mirrored_disks.ts';
 import { taskSpec } from '../support/objects.ts';
 import { checkUsage, commandsIn, DataScene, using } from './data_scene.ts';
 import { CONTEXT } from './operated.ts';
@@ -218,11 +219,12 @@ describe('the doctor', () => {
 });
 
 describe('a label without its mirror', () => {
-  function label(size: string): Promise<void> {
+  function labelled(source: string, size: string) {
     const volume = { noCopy: false, labels: { [MIRROR_LABEL]: size } };
-    const mounts = [{ type: 'volume', source: 'data', target: '/0', readOnly: false, volume } as const];
-    return scene.change('db', { task: taskSpec({ container: { ...taskSpec().container, mounts } }) });
+    const mounts = [{ type: 'volume', source, target: '/0', readOnly: false, volume } as const];
+    return { task: taskSpec({ container: { ...taskSpec().container, mounts } }) };
   }
+  const label = (size: string) => scene.change('db', labelled('data', size));
   const problems = async () => (await judged()).findings.map(({ problem }) => problem);
 
   it('is no finding while nothing stands in the way, and then has the reason', async () => {
@@ -233,6 +235,34 @@ describe('a label without its mirror', () => {
       expect.stringMatching(/has no mirror.*1GiB, because n1 has 500MiB free/),
     ]);
     expect(scene.store.view.count('mirror')).toBe(0);
+  });
+
+  const room = (nodeId: string, mib: number, disks: readonly DiskReport[] = []) =>
+    scene.volumes.mirrors.take(nodeId, [], { disks, freeBytes: mib * MIB });
+
+  it('is refused unless two nodes have room', async () => {
+    room('n1', 5_000);
+    room('n2', 500);
+    room('n3', 500);
+    await expect(label('1g')).rejects.toThrow(/n2 has 500MiB free.*make room, or choose a smaller size/);
+    await label('256m');
+  });
+
+  it('needs only the room by which its mirror grows', async () => {
+    await mirrored();
+    const disk = diskReport({ id: ID, sizeBytes: SIZE });
+    room('n1', 5_000, [disk]);
+    room('n2', 500, [disk]);
+    await label('1200m');
+    await expect(label('2g')).rejects.toThrow('n2 has 500MiB free');
+  });
+
+  it.each(['n1', 'n2', 'n3'])('does not begin on %s, which has no room', async (small) => {
+    room(small, 500);
+    await scene.create('other', labelled('other', '1g'));
+    await scene.pass();
+    const [task] = scene.store.view.tasksByService(scene.service('other').id);
+    expect(['n1', 'n2', 'n3'].filter((id) => id !== small)).toContain(task?.nodeId);
   });
 
   it('has the error of the last try to grow it', async () => {

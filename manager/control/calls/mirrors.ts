@@ -60,8 +60,9 @@ export class MirrorCalls {
         ? end(on, mirrorOf(tx, name, home.nodeId) ?? notMirrored(name), request.author)
         : beginMirror(on, { name, home, sizeBytes, node, isLabelled: false, author: request.author });
       if (typeof begun === 'string') {
+        const verb = isEnd ? 'leave' : mirrorOf(tx, name, home.nodeId) ? 'change' : undefined;
         throw precondition(
-          `${dataText(name)} cannot ${isEnd ? 'leave its mirror' : 'be mirrored'}, because ${begun}`,
+          `${dataText(name)} cannot ${verb ? `${verb} its mirror` : 'be mirrored'}, because ${begun}`,
         );
       }
       return { operationId: begun.id, notes: [] };

@@ -229,7 +229,7 @@ function decideCreation(
   const { view } = sources;
   checkServiceName(view, request.spec.name);
   const local = withLocalIds(view, withPortAddresses(withPlugins(sources, request.spec)).spec);
-  const warnings = [...local.warnings, ...judgeChange(serviceChecks(view), [], local.spec)];
+  const warnings = [...local.warnings, ...judgeChange(serviceChecks(view, sources.places), [], local.spec)];
   const spec = withVersions(view, checkAgainstCluster(view, local.spec, id));
   const service = { id, meta: NO_META, spec, specVersion: 1 };
   checkDrivers(sources, spec);
@@ -260,7 +260,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
   // An old client rolls back by sending the previous spec, so the parts of that one count as stored.
   const stored = [service.spec, ...(service.previousSpec === undefined ? [] : [service.previousSpec])];
   const warnings = [
-    ...judgeChange(serviceChecks(view), stored, changed.spec),
+    ...judgeChange(serviceChecks(view, sources.places), stored, changed.spec),
     ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
   ];

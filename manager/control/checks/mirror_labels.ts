@@ -3,19 +3,25 @@ import type { Mount } from '../../../shared/model/container.ts';
 import { isPerNode } from '../../../shared/model/job.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
-import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/api/mirror_size.ts';
+import { MIRROR_SIZE_RULE, parseMirrorSize, sizeByLabel } from '../../../shared/api/mirror_size.ts';
 import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
 import { labelFlag, sourceOf } from '../../../shared/task_data.ts';
 import { isSingle } from '../../homes/claims.ts';
-import { clusterProblem, nodesProblem } from '../../mirrors/fitness.ts';
+import type { Site } from '../../homes/whereabouts.ts';
+import { clusterProblem, nodesProblem, roomProblem } from '../../mirrors/fitness.ts';
 import { hasMirrorLabel } from '../../mirrors/labels.ts';
+import { endsOf } from '../../mirrors/records.ts';
 import type { ReadView } from '../../store/api.ts';
+import type { MirrorReports } from '../../store/mirror_reports.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { precondition } from '../errors.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 
-export function mirrorLabelChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
+export function mirrorLabelChecks(
+  view: ReadView,
+  reports: MirrorReports | undefined,
+): readonly PartCheck<ServiceSpec>[] {
   const problemsOf =
     (problemOf: (mount: Mount, spec: ServiceSpec) => string | undefined) => (spec: ServiceSpec) =>
       (hasMirrorLabel(spec) ? spec.task.container.mounts : [])
@@ -29,11 +35,13 @@ export function mirrorLabelChecks(view: ReadView): readonly PartCheck<ServiceSpe
       text,
     ),
     checkParts(
-      problemsOf((mount, { task }) =>
-        view.byName('mirror', mount.source).length > 0
-          ? undefined
-          : (clusterProblem(view) ?? nodesProblem(view, task.placement?.constraints ?? [])),
-      ),
+      problemsOf((mount, { task }) => {
+        const lackOfRoom = (site: Site) => reports && labelRoomProblem(reports, site, mount);
+        const records = view.byName('mirror', mount.source);
+        return records.length > 0
+          ? records.flatMap(endsOf).map(lackOfRoom).find(Boolean)
+          : (clusterProblem(view) ?? nodesProblem(view, task.placement?.constraints ?? [], lackOfRoom));
+      }),
       text,
       precondition,
     ),
@@ -49,6 +57,13 @@ export function mirrorLabelChecks(view: ReadView): readonly PartCheck<ServiceSpe
       text,
     ),
   ];
+}
+
+/** A disk that the node has for this volume counts as room. A name with a template does not tell which disk that is. */
+function labelRoomProblem(reports: MirrorReports, site: Site, { source, volume }: Mount): string | undefined {
+  const present = reports.disksOn(site.nodeId).find(({ names }) => names.includes(source));
+  const bytes = sizeByLabel(volume?.labels ?? {}) - (present?.sizeBytes ?? 0);
+  return source.includes('{{') ? undefined : roomProblem(reports, site, bytes);
 }
 
 function mountProblem(view: ReadView, mount: Mount, spec: ServiceSpec): string | undefined {

@@ -18,6 +18,7 @@ import { volumeProblem } from '../../../shared/model/volumes/volume_options.ts';
 import { mountTargetProblem } from '../../../shared/mount_target.ts';
 import { expandTemplates, specTemplateMistake } from '../../../shared/spec_template.ts';
 import type { ReadView } from '../../store/api.ts';
+import type { VolumePlaces } from '../../store/volume_places.ts';
 import { addressChecks } from './addresses.ts';
 import { autoscaleChecks } from './autoscale_labels.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
@@ -42,7 +43,8 @@ const NANO = 1e9;
 /** Longest environment variable that the kernel takes, in bytes. Parsing this much keeps the leader busy for about 10 ms. */
 const MAX_TEMPLATES_LENGTH = 128 * 1024;
 
-export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
+/** @param places only the leader has them */
+export function serviceChecks(view: ReadView, places?: VolumePlaces): readonly ServiceCheck[] {
   return [
     ...CHECKS,
     ...jobChecks(view),
@@ -59,7 +61,7 @@ export function serviceChecks(view: ReadView): readonly ServiceCheck[] {
     ...autoscaleChecks(view),
     ...domainLabelChecks(view),
     mountDepth(view),
-    ...mirrorLabelChecks(view),
+    ...mirrorLabelChecks(view, places?.mirrors),
     checkParts(
       ({ task }) => wantedNames(reservationsOf(task)).map(nameKey),
       (name) => managerUpgradeProblem(view.managers(), 'wanted-names', `the generic resource ${name}`),
