@@ -94,6 +94,12 @@ on_virtual_machine() {
   fi
 }
 
+# Three emulated machines need both processors. So only the simulator runs beside them, which gives way.
+with_one_mirror() {
+  has_machines || { skip 'tests of a mirror' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
+  suite mirror 1800 --config test/lab.config.ts mirror_faults
+}
+
 # User Mode Linux takes a quarter of an hour to build, and then saves hours.
 with_mirrors() {
   gate 'User Mode Linux' deploy/lab-vm/uml.sh
@@ -128,6 +134,7 @@ else
   on_virtual_machine
   rejoin units
   if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
+  with_one_mirror
   if [ "$form" = long ] && has_machines; then
     suite machines 1500 --config test/lab.config.ts machines.test
     with_mirrors

@@ -63,7 +63,7 @@ make_programs() {
   fetch bookworm busybox-static drbd-utils
   rm -rf usr/share etc
   local program file
-  for program in losetup mkfs.ext4; do cp -L "$(command -v $program)" sbin/; done
+  for program in chattr losetup mkfs.ext4; do cp -L "$(command -v $program)" sbin/; done
   ldd sbin/* lib/drbd/* 2>/dev/null | awk '/^\t/' | grep -oE '/[^ ]+' | sort -u | while read -r file; do cp -L --parents "$file" .; done || true
   install -m 755 "$here/guest" init
   find . | busybox cpio -o -H newc 2>/dev/null >"$work/root.cpio"
