@@ -79,7 +79,8 @@ function recordFor(on: Planner, wish: Wish, cargo: Cargo): Mirror | string {
   if (other !== undefined) {
     return `its group has two mirrors: end one with \`skein volume mirror --off ${shellWord(other.names[0] ?? '')}\``;
   }
-  const problem = clusterProblem(view) ?? groupProblem(view, cargo, wish.home);
+  // A cluster that has lost a manager must still be able to grow a disk, and to replace its mirror.
+  const problem = (present ? undefined : clusterProblem(view)) ?? groupProblem(view, cargo, wish.home);
   return problem ?? (present === undefined ? made(on, wish, cargo) : changed(on, present, wish, cargo));
 }
 

@@ -128,7 +128,7 @@ function lostHomeRisk(on: Seen): MirrorRisk {
   const { home, mirror } = record;
   if (own === undefined && servesUnheard(on)) {
     return lasting(
-      `skeind on its home ${home.hostname} does not answer, but the host runs and writes. Start skeind there`,
+      `skeind on its home ${home.hostname} does not answer, but the host runs and writes. If that lasts, start skeind there`,
       SHOW_NODES,
     );
   }

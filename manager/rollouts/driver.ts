@@ -115,7 +115,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
 
   /** Waits for the services, also at a canary, and commits the verdict. */
   private async watch(attempt: RolloutAttempt): Promise<void> {
-    const { store, clock } = this.dependencies;
+    const { store, clock, volumes: places } = this.dependencies;
     const judge = new Judge();
     let begunAt = clock.monotonic();
     for (;;) {
@@ -126,7 +126,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
         return interrupt(attempt, `${halted} was stopped before the release was ready`);
       }
       const now = store.now();
-      const standings = judge.look(store.view, attempt.operation.rollout, now);
+      const standings = judge.look({ view: store.view, places }, attempt.operation.rollout, now);
       attempt.show([...standings].map(([name, { state, text }]) => ({ name, state, text })));
       const { isBusy, hasFailed, hasCanary } = summaryOf(standings);
       const isAtCanary = hasCanary && !isBusy && !hasFailed && releaseId !== '' && !isUndoing;

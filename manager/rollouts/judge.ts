@@ -7,8 +7,10 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Rollout, RolloutFault } from '../../shared/model/stack.ts';
 import { isServing, type Task } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
+import type { HomeSources } from '../homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
+import { withMirrors } from './mirror_wait.ts';
 import { hasFailed, newestFirst, type Standing, standingOf } from './standing.ts';
 
 /** Of one service. The store keeps only the last few tasks of a replica. */
@@ -22,7 +24,8 @@ export class Judge {
   /** By the ids of the service and of the task. */
   private readonly failures = new Map<Id, Map<Id, Task>>();
 
-  look(view: ReadView, rollout: Rollout, now: number): Standings {
+  look(sources: HomeSources, rollout: Rollout, now: number): Standings {
+    const { view } = sources;
     const before = this.since;
     this.since = new Map();
     const standings = new Map<string, Standing>();
@@ -49,7 +52,12 @@ export class Judge {
         elapsedMs: now - rollout.watchedSince,
       });
       const broken = own.state === 'done' ? undefined : brokenDependency(service, standings);
-      standings.set(name, broken === undefined ? own : { state: 'blocked', text: `waits for ${broken}` });
+      standings.set(
+        name,
+        broken === undefined
+          ? withMirrors(sources, service, own)
+          : { state: 'blocked', text: `waits for ${broken}` },
+      );
     }
     return standings;
   }

@@ -9,6 +9,7 @@ import { handOver } from '../../manager/mirrors/hand_over.ts';
 import { inNextEpoch, originAtHome, putMirror } from '../../manager/mirrors/records.ts';
 import { summarizeService } from '../../manager/overview/summaries.ts';
 import { Timeline } from '../../manager/overview/timeline.ts';
+import { withMirrors } from '../../manager/rollouts/mirror_wait.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import type { DiskReport } from '../../shared/protocol/mirrors.ts';
@@ -26,6 +27,7 @@ const DRBD = [MIRROR_PLUGIN.kernel, MIRROR_PLUGIN.programs].map((name) => ({
 }));
 const BEHIND = { state: 'alone', wasCurrent: false, behindSince: 5_000 } as const;
 const CUT = { link: 'cut', isPeerPrimary: false } as const;
+const REQUEST = { name: 'data', from: '', node: '', isEnd: false, isForced: false, author: 'ann' };
 
 let scene: DataScene;
 beforeEach(async () => {
@@ -265,13 +267,28 @@ describe('a label without its mirror', () => {
     expect(['n1', 'n2', 'n3'].filter((id) => id !== small)).toContain(task?.nodeId);
   });
 
+  it('keeps a deploy waiting until the files are on the disk, or says what is in the way', async () => {
+    const sources = () => ({ view: scene.store.view, places: scene.volumes });
+    const standing = () => withMirrors(sources(), scene.service('db'), { state: 'done', text: '1/1' });
+    expect(standing()).toEqual({ state: 'done', text: '1/1' });
+    await label('1000m');
+    await scene.pass();
+    expect(standing().state).toBe('busy');
+    room('n1', 500);
+    expect(standing()).toEqual({ state: 'done', text: expect.stringMatching(/no mirror.*500MiB free/) });
+    await mirrored({ state: 'copying', wasCurrent: false });
+    expect(standing()).toEqual({ state: 'done', text: '1/1, but the mirror of data is not current yet' });
+    report('n1');
+    await scene.api.changeMirror({ ...REQUEST, sizeBytes: 0 }, CONTEXT);
+    expect(standing().state).toBe('busy');
+  });
+
   it('has the error of the last try to grow it', async () => {
     await mirrored();
     await label('2g');
     report('n1');
     report('n2');
-    const request = { name: 'data', from: '', node: '', isEnd: false, isForced: false, author: 'ann' };
-    const { operationId } = await scene.api.changeMirror({ ...request, sizeBytes: 0 }, CONTEXT);
+    const { operationId } = await scene.api.changeMirror({ ...REQUEST, sizeBytes: 0 }, CONTEXT);
     expect((await judged()).findings).toMatchObject([{ command: `skein operation follow ${operationId}` }]);
     expect(await scene.api.listOperations(CONTEXT)).toMatchObject([
       { kind: 'mirror', subject: 'data', phase: 'preparing' },
@@ -289,6 +306,14 @@ describe('a label without its mirror', () => {
     const { warnings } = await scene.api.updateService({ ...request, rollback: 'none' }, CONTEXT);
     expect(warnings).toEqual([expect.stringContaining('put it on the volume')]);
   });
+});
+
+it('with two managers left, a mirror still grows and takes another node', async () => {
+  await mirrored(BEHIND);
+  await scene.store.update((tx) => tx.remove('node', 'n2'));
+  report('n1', CUT);
+  await scene.api.changeMirror({ ...REQUEST, node: 'n3', sizeBytes: 2 * SIZE }, CONTEXT);
+  expect(record()).toMatchObject({ sizeBytes: 2 * SIZE, successor: { nodeId: 'n3' } });
 });
 
 describe('the advice for a dead home', () => {

@@ -131,7 +131,14 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/advice': ['shared', ...DATA_RULES, 'manager/operations/records.ts', 'manager/store'],
   'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
   'manager/stacks': ['shared', 'manager/store'],
-  'manager/rollouts': ['shared', 'manager/control', 'manager/operations', 'manager/stacks', 'manager/store'],
+  'manager/rollouts': [
+    'shared',
+    ...DATA_RULES,
+    'manager/control',
+    'manager/operations',
+    'manager/stacks',
+    'manager/store',
+  ],
   'manager/access': [
     'shared',
     'manager/certificates/bundle.ts',

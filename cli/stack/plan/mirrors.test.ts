@@ -27,10 +27,10 @@ async function mirrorLines(sizes: Readonly<Record<string, string>>, copies: read
 
 it.each<[Record<string, string>, readonly DataCopy[], RegExp]>([
   [{ a: '2g' }, [], /s_a: gets a mirror of 2GiB on a second node$/],
-  [{ a: '2g' }, [home('s_a')], /gets a mirror of 2GiB.*stop once/],
+  [{ a: '2g' }, [home('s_a')], /gets a mirror of 2GiB.*stop again/],
   [{ a: '3g' }, [home('s_a', 2)], /grows from 2GiB to 3GiB$/],
   [{ a: '1g' }, [home('s_a', 2)], /keeps its 2GiB/],
-  [{ a: '' }, [home('s_a', 2)], /mirror ends.*stop once/],
+  [{ a: '' }, [home('s_a', 2)], /mirror ends.*stop again/],
   [{ a: '1g', b: '2g' }, [home('s_a', 2), home('s_b', 2)], /grows from 2GiB to 3GiB/],
   [{ a: '1g', b: '1g' }, [home('s_a', 2), home('s_b', 2)], /^$/],
   [{ a: '2g', b: '' }, [home('s_a', 2), home('s_b', 2)], /^$/],

@@ -5,7 +5,7 @@ import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount } from '../../client/types.ts';
 import { volumeLabels } from '../model.ts';
 
-const ONE_STOP = 'Its services stop once, while the files are copied on their node';
+const STOPS = 'Its services restart, and stop again while the files are copied on their node';
 
 export interface LabelledData {
   /** By its label in the file. 0 without one. */
@@ -29,13 +29,13 @@ export function mirrorChange(
   const mirror = homes.find(({ Mirror }) => Mirror !== undefined)?.Mirror;
   if (mirror === undefined) {
     const made = `gets a mirror of ${binarySize(bytes)} on a second node`;
-    return bytes === 0 ? undefined : homes.length === 0 ? made : `${made}. ${ONE_STOP}`;
+    return bytes === 0 ? undefined : homes.length === 0 ? made : `${made}. ${STOPS}`;
   }
   const wanted = all
     .filter((data) => data.homes.some(({ Mirror }) => Mirror?.ID === mirror.ID))
     .reduce((sum, data) => sum + data.bytes, 0);
   if (wanted === 0) {
-    return mirror.IsLabelled ? `its mirror ends. ${ONE_STOP}` : undefined;
+    return mirror.IsLabelled ? `its mirror ends. ${STOPS}` : undefined;
   }
   if (wanted < mirror.SizeBytes) {
     return `its mirror keeps its ${binarySize(mirror.SizeBytes)}, because a mirror cannot shrink`;
