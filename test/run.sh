@@ -94,16 +94,16 @@ on_virtual_machine() {
   fi
 }
 
-# Three emulated machines need both processors. So only the simulator runs beside them, which gives way.
-with_one_mirror() {
-  has_machines || { skip 'tests of a mirror' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
-  suite mirror 1800 --config test/lab.config.ts mirror_faults
-}
-
-# User Mode Linux takes a quarter of an hour to build, and then saves hours.
+# Three managers are too slow in qemu without KVM. User Mode Linux takes up to a quarter of an hour to build, once on each machine.
+# Only the simulator runs beside these tests, because it gives way.
 with_mirrors() {
+  has_machines || { skip 'tests of mirrors' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
   gate 'User Mode Linux' deploy/lab-vm/uml.sh
-  SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite mirrors 14400 --config test/lab.config.ts mirror_
+  if [ "$form" = long ]; then
+    SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite mirrors 14400 --config test/lab.config.ts mirror_
+  else
+    SKEIN_LAB_VM_ENGINE=uml suite mirrors 1500 --config test/lab.config.ts mirror_faults
+  fi
 }
 
 # The virtual machine has one processor. These tests take the others, and give way to it.
@@ -134,10 +134,9 @@ else
   on_virtual_machine
   rejoin units
   if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
-  with_one_mirror
+  with_mirrors
   if [ "$form" = long ] && has_machines; then
     suite machines 1500 --config test/lab.config.ts machines.test
-    with_mirrors
     suite small-server 2400 --config test/lab.config.ts small_server
     if command -v qemu-system-aarch64 >/dev/null; then
       suite arm64 3000 --config test/lab.config.ts arm64
