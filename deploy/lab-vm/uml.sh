@@ -11,7 +11,7 @@ TOOLS=(bc bison flex gcc libc6-dev make xz-utils)
 die() { printf 'uml: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || die "must run as root"
 [ -n "$(apt-get indextargets 2>/dev/null)" ] || apt-get update -qq >&2
-DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${TOOLS[@]}" >/dev/null
+DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-upgrade --no-install-recommends "${TOOLS[@]}" >/dev/null
 
 package=$(apt-cache depends linux-source | awk '$1 == "Depends:" {print $2; exit}')
 [ -n "$package" ] || die "apt has no package linux-source: run apt-get update"
