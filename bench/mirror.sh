@@ -62,7 +62,7 @@ for way in "${WAYS[@]}"; do await sql "$home" "${PORT[$way]}" 'create table rows
 echo 'insert into rows values (now());' >"$work/insert.sql"
 for _ in $(seq "$ROUNDS"); do
   for way in "${WAYS[@]}"; do
-    pgbench -h "$(address "$home")" -p "${PORT[$way]}" -U postgres -n -c 4 -T "$ROUND_SECONDS" -f "$work/insert.sql" 2>&1 |
+    pgbench -h "$(address "$home")" -p "${PORT[$way]}" -U postgres -n -c 4 -T "$ROUND_SECONDS" -f "$work/insert.sql" postgres |
       awk '/^tps/ {printf "%.0f\n", $3}' >>"$work/$way"
   done
 done
