@@ -2,6 +2,8 @@
 x-app: &app
   build: ./app
   init: true
+  # The image inherits this VOLUME from postgres:17. Without a tmpfs, it would tie web to one node.
+  tmpfs: [/var/lib/postgresql/data]
   environment:
     PGHOST: db
     PGUSER: postgres
