@@ -34,8 +34,8 @@ import { join, useCluster, WEB_IMAGE } from './support/cluster.ts';
 import { eventually } from './support/eventually.ts';
 import { addressOf, lab, logOf, projectRoot, socketOf, stateOf } from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
+import { hasPostgres, importCommand } from './support/server_images.ts';
 
-const IMAGE_FILE = '/var/cache/skein-test/postgres.tar';
 const BOUND = `${FOLDER}/files [a]`;
 /** The number in the volume is never behind that in the folder, and at most one ahead. */
 const COUNT = '[ -e /b/n ] && exec sleep 9999; while :; do echo >>/a/n; echo >>/b/n; usleep 50000; done';
@@ -64,7 +64,7 @@ function mapFile(path: string): (letter: string) => void {
   return (letter) => koffi.encode(page, 'uint8_t', letter.charCodeAt(0));
 }
 
-describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes back from its backup', () => {
+describe.runIf(HAS_TOOLS && program && hasPostgres)('a cluster comes back from its backup', () => {
   const cluster = useBackupBed(() => useCluster({ managers: 1, workers: 2 }));
   const client = new RowClient();
   const inBound = (script: string) => byHand('h1', `cd '${BOUND}'; ${script}`);
@@ -75,7 +75,7 @@ describe.runIf(HAS_TOOLS && program && existsSync(IMAGE_FILE))('a cluster comes 
   beforeAll(async () => {
     const docker = new Docker(program ?? expect.fail('no docker 29'), socketOf('h1'));
     await skein('h1', 'node update --availability pause --label-add disk=big h3');
-    await docker.ok(['import', IMAGE_FILE, 'postgres:test']);
+    await docker.ok(importCommand('postgres', 'postgres:test'));
     await docker.ok(['stack', 'deploy', '-c', `${projectRoot}test/cluster/database/stack.yml`, 'shop']);
     docker.close();
     await skein('h1', `backup set --keys-file ${KEYS_FILE} --schedule @yearly --keep 1 ${REST_TARGET}`);

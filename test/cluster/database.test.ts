@@ -10,15 +10,14 @@ import { eventually } from './support/eventually.ts';
 import { type Host, lab, projectRoot, socketOf, stateOf } from './support/lab.ts';
 import { proveNetworks } from './support/network_truth.ts';
 import { signal, skeinPids } from './support/processes.ts';
+import { hasPostgres, importCommand } from './support/server_images.ts';
 
-/** Made by deploy/postgres-image.sh. */
-const IMAGE_FILE = '/var/cache/skein-test/postgres.tar';
 const DEPLOY = ['stack', 'deploy', '-c', `${projectRoot}test/cluster/database/stack.yml`, 'shop'];
 const WAIT_MS = 120_000;
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const program = docker29();
 
-describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', { timeout: 400_000 }, () => {
+describe.runIf(program && hasPostgres)('a database keeps its rows', { timeout: 400_000 }, () => {
   const cluster = useCluster({ managers: 3 });
   const client = new RowClient();
   let docker: Docker;
@@ -60,7 +59,7 @@ describe.runIf(program && existsSync(IMAGE_FILE))('a database keeps its rows', {
 
   beforeAll(async () => {
     docker = new Docker(program ?? expect.fail('no docker 29'), socketOf('h1'));
-    await docker.ok(['import', IMAGE_FILE, 'postgres:test']);
+    await docker.ok(importCommand('postgres', 'postgres:test'));
     await docker.ok(DEPLOY);
     home = await cluster.hostOf(await server());
     others = cluster.hosts.filter((host) => host !== home);

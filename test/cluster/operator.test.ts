@@ -7,9 +7,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { Day } from './operator/day.ts';
 import { begin, end, takeStep } from './operator/history.ts';
-import { PROGRAMS, packagesOf, packImage } from './operator/programs.ts';
+import { PROGRAMS, packImage } from './operator/programs.ts';
 import { Cluster } from './support/cluster.ts';
 import { lab } from './support/lab.ts';
+import { rootOf } from './support/server_images.ts';
 
 const { SKEIN_LONG_TESTS, SKEIN_SEEDS, SKEIN_STEPS } = process.env;
 const USUAL =
@@ -22,7 +23,9 @@ if (![...seeds, steps].every((number) => Number.isInteger(number) && number > 0)
   throw new Error('SKEIN_SEEDS takes whole numbers with commas between them, and SKEIN_STEPS takes one');
 }
 const timeout = 300_000 + steps * 60_000;
-const hasTools = [...PROGRAMS.map(packagesOf), '/usr/bin/restic', '/usr/bin/rsync'].every(existsSync);
+const hasTools = [...PROGRAMS.map(({ name }) => rootOf(name)), '/usr/bin/restic', '/usr/bin/rsync'].every(
+  existsSync,
+);
 
 describe.runIf(hasTools)('an operator loses no row', { timeout }, () => {
   let directory: string;

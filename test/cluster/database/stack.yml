@@ -2,16 +2,16 @@
 services:
   db:
     image: postgres:test
-    user: postgres
     command: [sh, /start.sh]
-    stop_signal: SIGINT
-    volumes: [data:/data]
+    volumes: [data:/var/lib/postgresql/data]
     configs:
       - { source: start, target: /start.sh }
   web:
     image: postgres:test
     init: true
     command: [busybox, httpd, -f, -p, "0.0.0.0:80", -h, /www]
+    volumes:
+      - { type: tmpfs, target: /var/lib/postgresql/data }
     ports: ["8080:80"]
     configs:
       - { source: rows, target: /www/cgi-bin/rows, mode: 0755 }

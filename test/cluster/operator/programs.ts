@@ -3,13 +3,12 @@ import { copyFile, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../support/command.ts';
 import { projectRoot } from '../support/lab.ts';
+import { changeFlags, DATA_FOLDERS, rootOf } from '../support/server_images.ts';
 
 export interface Program {
   readonly name: 'postgres' | 'mariadb';
   /** The image's `VOLUME`. */
   readonly folder: string;
-  /** More lines of its Dockerfile. */
-  readonly changes: readonly string[];
   /** Takes one statement as a further argument, and sends it by TCP. */
   readonly client: readonly string[];
   /** Lasts longer than the health check waits. */
@@ -19,15 +18,13 @@ export interface Program {
 export const PROGRAMS: readonly Program[] = [
   {
     name: 'postgres',
-    folder: '/var/lib/postgresql/data',
-    changes: ['ENV PGDATA=/var/lib/postgresql/data', 'STOPSIGNAL SIGINT'],
+    folder: DATA_FOLDERS.postgres,
     client: ['/postgres/bin/psql', '-h', '127.0.0.1', '-U', 'postgres', '-qAtc'],
     slowStatement: 'select pg_sleep(2)',
   },
   {
     name: 'mariadb',
-    folder: '/var/lib/mysql',
-    changes: [],
+    folder: DATA_FOLDERS.mariadb,
     client: ['/usr/bin/mariadb', '-h', '127.0.0.1', '-u', 'root', '-D', 'app', '-BNe'],
     slowStatement: 'select sleep(2)',
   },
@@ -38,11 +35,6 @@ export const IMPORTED_ROW = 0;
 
 export function imageOf({ name }: Program): string {
   return `localhost/${name}:test`;
-}
-
-/** Made by deploy/postgres-image.sh and deploy/mariadb-image.sh. */
-export function packagesOf({ name }: Program): string {
-  return `/var/cache/skein-test/${name}.tar`;
 }
 
 /** Writes the image's files into the directory, and returns the arguments of `skein import`. */
@@ -64,14 +56,13 @@ export async function packImage(program: Program, directory: string): Promise<re
     `insert into written values (${IMPORTED_ROW})`,
   ];
   await writeFile(join(added, 'docker-entrypoint-initdb.d/import.sql'), `${statements.join(';\n')};\n`);
-  await copyFile(packagesOf(program), archive);
+  await copyFile(rootOf(program.name), archive);
   await run('tar', ['-C', added, '--mode=a+rX', '-rf', archive, '.']);
   await rm(added, { recursive: true });
-  const changes = [
+  const flags = changeFlags(
+    program.name,
     'ENV PATH=/postgres/bin:/usr/sbin:/usr/bin:/sbin:/bin:/busybox',
     'ENTRYPOINT ["/entrypoint.sh"]',
-    `VOLUME ${program.folder}`,
-    ...program.changes,
-  ];
-  return [...changes.flatMap((change) => ['--change', change]), archive, imageOf(program)];
+  );
+  return [...flags, archive, imageOf(program)];
 }
