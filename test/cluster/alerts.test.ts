@@ -1,42 +1,31 @@
 // Alerts with their real times, to Debian 13's ntfy and to a mail server with TLS. It takes a quarter of an hour, so only the
 // long run has it. Each test continues from the one before.
-import { existsSync, mkdirSync, readFileSync, statfsSync } from 'node:fs';
+import { mkdirSync, readFileSync, statfsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DomainList } from '../../shared/api/domain_list.ts';
 import { mailServer } from '../support/alert_servers.ts';
 import { attempt, HAS_TOOLS, KEYS_FILE, REST_TARGET, skein, useBackupBed } from './backups/bed.ts';
-import { Background } from './support/background.ts';
+import type { Background } from './support/background.ts';
 import { Cluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { always, eventually } from './support/eventually.ts';
-import { addressOf, clientAddress, lab, logOf, machineAddress, stateOf } from './support/lab.ts';
+import { addressOf, lab, logOf, machineAddress, stateOf } from './support/lab.ts';
+import { awaitMessage, hasNtfy, published, startNtfy } from './support/ntfy.ts';
 import { Pebble, writeSelfSigned } from './support/pebble.ts';
 import { makeServerImages } from './support/server_images.ts';
 import { MIB } from './support/services.ts';
 import { StackFolder } from './support/stack_folder.ts';
 
-const NTFY = '/var/cache/skein-test/ntfy/usr/bin/ntfy';
-const isWanted = process.env['SKEIN_LONG_TESTS'] === '1' && HAS_TOOLS && existsSync(NTFY);
-const TOPIC = `http://${clientAddress}:8090/sesame`;
+const isWanted = process.env['SKEIN_LONG_TESTS'] === '1' && HAS_TOOLS && hasNtfy;
 const MINUTE_MS = 60_000;
 const PROMISED_MS = 2 * MINUTE_MS;
 const SMALL_ROOT = stateOf('h3');
 
-interface Published {
-  /** Epoch seconds. */
-  readonly time: number;
-  readonly title: string;
-  readonly message: string;
-}
-
 /** The kernel is that of the machine that runs the test. */
 const isOfTheLab = (title: string) => !title.includes('kernel');
 
-async function published(): Promise<readonly Published[]> {
-  const lines = (await (await fetch(`${TOPIC}/json?poll=1`)).text()).split('\n').filter(Boolean);
-  return lines.map((line): Published => JSON.parse(line)).filter(({ title }) => isOfTheLab(title));
-}
+const titlesOfTheLab = async () => (await published()).map(({ title }) => title).filter(isOfTheLab);
 
 const expected: string[] = [];
 
@@ -45,10 +34,7 @@ async function told(title: string, cause: () => Promise<unknown>): Promise<strin
   expected.push(title);
   await cause();
   const causedAt = Date.now();
-  const { time, message } = await eventually(title, PROMISED_MS, async () => {
-    await delay(2_000);
-    return (await published()).find((one) => one.title === title);
-  });
+  const { time, message } = await awaitMessage(title, PROMISED_MS);
   const tookMs = time * 1_000 - causedAt;
   process.stderr.write(`after ${Math.round(tookMs / 1_000)} s: ${title}\n${message}\n\n`);
   expect(tookMs).toBeLessThan(PROMISED_MS);
@@ -83,12 +69,7 @@ describe.runIf(isWanted)('alerts', { timeout: 20 * MINUTE_MS }, () => {
     pebble = new Pebble(folder.path);
     await pebble.start(90 * 86_400);
     await pebble.point('shop.test', addressOf('h1'));
-    folder.write({ 'ntfy.yml': `listen-http: "${clientAddress}:8090"\n` });
-    ntfy = await Background.start(
-      'client',
-      [NTFY, 'serve', '--config', `${folder.path}/ntfy.yml`],
-      'Listening',
-    );
+    ntfy = await startNtfy(folder);
     await writeSelfSigned(`${folder.path}/mail`, `IP:${machineAddress}`);
     const read = (end: string) => readFileSync(`${folder.path}/mail.${end}`);
     mail = await mailServer({ cert: read('crt'), key: read('key') }, machineAddress);
@@ -107,7 +88,7 @@ describe.runIf(isWanted)('alerts', { timeout: 20 * MINUTE_MS }, () => {
         .flatMap(({ headers }) => headers.filter((line) => line.startsWith('Subject: ')))
         .map((line) => line.replace('Subject: [skein] ', ''))
         .filter((title) => isOfTheLab(title) && !title.startsWith('Test'));
-    const titles = (await published()).map(({ title }) => title).filter((title) => !title.startsWith('Test'));
+    const titles = (await titlesOfTheLab()).filter((title) => !title.startsWith('Test'));
     expect(titles.toSorted()).toEqual(expected.toSorted());
     await expect.poll(() => subjects().toSorted()).toEqual(expected.toSorted());
     expect(mail.got.filter(({ isEncrypted }) => !isEncrypted)).toEqual([]);
@@ -153,7 +134,7 @@ describe.runIf(isWanted)('alerts', { timeout: 20 * MINUTE_MS }, () => {
       const { Domains } = (await cluster.on('h1').call('GET', '/skein/domains')) as DomainList;
       return Domains[0]?.Certificate?.Source === 'acme';
     });
-    folder.write({ 'ntfy.url': `${TOPIC}\n`, 'mail.url': mail.url });
+    folder.write({ 'mail.url': mail.url });
     await folder.skein('alert add phone --ntfy ntfy.url');
     await folder.skein('alert add ops --mail mail.url --ca mail.crt');
     expect((await folder.skein('alert test')).trim().split('\n').sort()).toEqual([
@@ -226,10 +207,10 @@ describe.runIf(isWanted)('alerts', { timeout: 20 * MINUTE_MS }, () => {
     await told('Resolved: the managers have no majority', () =>
       Promise.all(cluster.managers.map((host) => lab.start(host))),
     );
-    const { length } = await published();
+    const { length } = await titlesOfTheLab();
     await always('no further message', 45_000, async () => {
       await delay(2_000);
-      return (await published()).length === length;
+      return (await titlesOfTheLab()).length === length;
     });
     await expectExactly();
   });
