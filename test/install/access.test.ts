@@ -8,7 +8,8 @@ import { SERVER_LIMIT_MS, Servers } from '../../bench/support/servers.ts';
 import { run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
 import { dockerClients } from '../support/api/docker_client.ts';
-import { BUILD_LIMIT_MS, namedPackage } from './packages.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { namedPackage } from './shared_packages.ts';
 
 const KEYS = '/var/lib/skein-ssh/.ssh/authorized_keys';
 

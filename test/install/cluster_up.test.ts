@@ -10,7 +10,8 @@ import { SERVER_LIMIT_MS, Servers } from '../../bench/support/servers.ts';
 import { SKEIN_VERSION } from '../../cli/version.ts';
 import { run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
-import { BUILD_LIMIT_MS, namedPackage } from './packages.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { namedPackage } from './shared_packages.ts';
 
 const THREE = ['root@h1', 'admin@h2', 'root@h3'];
 const NEWER = '99.0.0';

@@ -1,6 +1,6 @@
 // `skein cluster up` on two servers that need different packages: one has apt, and the other one's apt is taken away.
 // It takes minutes, so only the long run has it. Each test goes on where the one before ended.
-import { copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -8,7 +8,8 @@ import { SERVER_LIMIT_MS, Servers } from '../../bench/support/servers.ts';
 import { SKEIN_VERSION } from '../../cli/version.ts';
 import { run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
-import { BUILD_LIMIT_MS, makePackages } from './packages.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { copyPackages } from './shared_packages.ts';
 
 const DEB = `skein_${SKEIN_VERSION}_amd64.deb`;
 const ARCHIVE = `skein-${SKEIN_VERSION}-linux-amd64.tar.gz`;
@@ -26,7 +27,7 @@ describe.runIf(isWanted)('cluster up with a host without apt', { timeout: SERVER
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-up-'));
     servers = new Servers(projectRoot, folder, 2);
-    await makePackages(folder, readFileSync(process.execPath));
+    await copyPackages(folder);
     renameSync(join(folder, 'skein.deb'), join(folder, DEB));
     await servers.start();
     await servers.sh(2, 'mv /usr/bin/apt-get /usr/bin/dpkg-query /root');

@@ -1,14 +1,15 @@
 // Installs, upgrades, removes and purges the Debian package on Debian 12 and 13 with systemd. It also replaces an installation
 // by hand. Each test goes on where the one before ended. They take minutes, so only the long run has them.
 // SKEIN_PACKAGE=FILE.deb tests a package that is already built. Otherwise the package gets the Node.js that runs this test.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
-import { BUILD_LIMIT_MS, documentedTarCommands, makePackages } from './packages.ts';
+import { BUILD_LIMIT_MS, documentedTarCommands } from './packages.ts';
+import { copyPackages } from './shared_packages.ts';
 
 const HOST = `${projectRoot}test/install/debian_host.sh`;
 const ADDRESS = '10.0.0.1';
@@ -61,7 +62,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-debian-'));
     const built = process.env['SKEIN_PACKAGE'];
-    await makePackages(folder, readFileSync(process.execPath));
+    await copyPackages(folder);
     if (built !== undefined) {
       await run('cp', [built, join(folder, 'skein.deb')]);
     }

@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SERVER_LIMIT_MS, Servers } from '../../bench/support/servers.ts';
 import { run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
-import { BUILD_LIMIT_MS, namedPackage } from './packages.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { namedPackage } from './shared_packages.ts';
 
 const DOCKERD = process.env['SKEIN_BENCH_DOCKER'] ?? '/var/cache/skein-test/dockerd-trixie';
 const DOCKER = '/var/cache/skein-test/trixie/docker';

@@ -9,6 +9,8 @@ import { Cluster } from '../cluster/support/cluster.ts';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { lab, projectRoot } from '../cluster/support/lab.ts';
 import { condaTool } from '../support/conda_tools.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { copyPackages } from './shared_packages.ts';
 
 /** npm asks its registry for what is not in its cache, on a machine at work. */
 const NPM_LIMIT_MS = 600_000;
@@ -44,10 +46,9 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
   const npm = (...args: readonly string[]) =>
     run('npm', ['--prefer-offline', '--loglevel=error', ...args], { timeoutMs: NPM_LIMIT_MS, env: NPM_ENV });
 
-  /** Packs without a build, because a build would delete the programs that a lab runs. */
   async function pack(): Promise<string> {
-    const { stdout } = await npm('pack', projectRoot, '--ignore-scripts', '--pack-destination', folder);
-    return join(folder, stdout.trim().split('\n').at(-1) ?? '');
+    await copyPackages(folder);
+    return join(folder, 'skein.tgz');
   }
 
   beforeAll(async () => {
@@ -57,7 +58,7 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
       : [await pack()];
     await npm('install', '--global', '--prefix', folder, '--no-audit', '--no-fund', ...source);
     installed = join(folder, 'lib/node_modules/skein');
-  }, NPM_LIMIT_MS);
+  }, BUILD_LIMIT_MS + NPM_LIMIT_MS);
   afterAll(async () => {
     delete process.env['SKEIN_LAB_PROGRAM'];
     await lab.down();

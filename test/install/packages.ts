@@ -1,6 +1,5 @@
 // Makes the packages for tests, and reads the commands with which the manual installs them.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
 import { nodeMirror } from './node_mirror.ts';
@@ -10,14 +9,23 @@ export const BUILD_LIMIT_MS = 900_000;
 /** Writes `skein.deb` and `skein.tar.gz` of the present build into the folder. A strict umask must not show in them. */
 export async function makePackages(
   folder: string,
-  node: Uint8Array | string,
+  node: Uint8Array,
   processor: string = process.arch,
+  moreEnv: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const [major = ''] = process.versions.node.split('.');
   const mirror = await nodeMirror(folder, major, node, processor);
-  const env = { ...NPM_ENV, ...mirror.env, SKEIN_PACKAGE_NODE: major, npm_config_ignore_scripts: 'true' };
+  const env = {
+    ...NPM_ENV,
+    ...mirror.env,
+    ...moreEnv,
+    SKEIN_PACKAGE_NODE: major,
+    npm_config_ignore_scripts: 'true',
+    // The fastest level takes a third of the time.
+    GZIP: '-1',
+  };
   const script =
-    'umask 077; "$0" "$1" "$2"; cd "$1"; mv skein_*.deb skein.deb; mv skein-*.tar.gz skein.tar.gz';
+    'umask 077; "$0" "$1" "$2"; cd "$1"; mv skein_*.deb skein.deb; mv skein-*.tar.gz skein.tar.gz; rm -r latest-v*';
   await run(
     'sh',
     ['-ec', script, `${projectRoot}deploy/package.sh`, folder, processor.replace('x64', 'amd64')],
@@ -36,17 +44,4 @@ export function documentedTarCommands(archive: string): string {
     throw new Error('docs/operating.md has no commands for the tar archive');
   }
   return commands.replace(/skein-\S+\.tar\.gz/, archive);
-}
-
-/** Puts the Debian package into the folder, under its usual name. SKEIN_PACKAGE names one that is already built. */
-export async function namedPackage(folder: string): Promise<string> {
-  const built = process.env['SKEIN_PACKAGE'];
-  if (built === undefined) {
-    await makePackages(folder, readFileSync(process.execPath));
-  }
-  const from = built ?? join(folder, 'skein.deb');
-  const field = async (name: string) => (await run('dpkg-deb', ['-f', from, name])).stdout.trim();
-  const to = join(folder, `skein_${await field('Version')}_${await field('Architecture')}.deb`);
-  await run('cp', [from, to]);
-  return to;
 }

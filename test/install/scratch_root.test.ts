@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../cluster/support/command.ts';
-import { BUILD_LIMIT_MS, documentedTarCommands, makePackages } from './packages.ts';
+import { BUILD_LIMIT_MS, documentedTarCommands } from './packages.ts';
+import { copyPackages } from './shared_packages.ts';
 
 /** A root with a merged /usr, whose owner has given folders other owners and modes, and has moved one. */
 const MAKE_ROOT = `
@@ -40,8 +41,7 @@ const byTar = () =>
 const byDpkg = () =>
   sh(`dpkg --root="$0" --log=/dev/null --force-depends,unsafe-io ${DPKG_PATHS} -i ../skein.deb`);
 
-// A script stands for Node.js, because the real one takes long to compress.
-beforeAll(() => makePackages(folder, `#!/bin/sh\nexec ${process.execPath} "$@"\n`), BUILD_LIMIT_MS);
+beforeAll(() => copyPackages(folder), BUILD_LIMIT_MS);
 beforeEach(async () => {
   root = mkdtempSync(join(folder, 'root-'));
   await sh(MAKE_ROOT);

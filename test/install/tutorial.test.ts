@@ -9,7 +9,8 @@ import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { projectRoot } from '../cluster/support/lab.ts';
 import { hasServers, makeServerImages } from '../cluster/support/server_images.ts';
-import { BUILD_LIMIT_MS, namedPackage } from './packages.ts';
+import { BUILD_LIMIT_MS } from './packages.ts';
+import { namedPackage } from './shared_packages.ts';
 
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const WAIT_MS = 60_000;
