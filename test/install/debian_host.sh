@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # A Debian host in namespaces of this machine, with systemd as its first process: for tests that install packages.
 # It has no network but its own. apt installs from the packages that were fetched when its root was made.
-#   debian_host.sh up bookworm|trixie   boots it from a fresh copy of the root (the root is made once: minutes)
+#   debian_host.sh root bookworm|trixie makes the root, unless it is there
+#   debian_host.sh up bookworm|trixie   boots it from a fresh copy of the root, which it makes if needed
 #   debian_host.sh exec COMMAND…        runs a command in it
 #   debian_host.sh put FILE…            copies files to its /root
 #   debian_host.sh down                 ends it and leaves nothing behind but the root
@@ -15,11 +16,23 @@ STATE=/var/lib/$NAME
 CACHE=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/roots
 ADDRESS=10.0.0.${NUMBER:-1}
 BOOT_SECONDS=120
-INSTALLED=systemd,systemd-sysv,bash-completion,man-db,ca-certificates,curl${NUMBER:+,openssh-server,sudo,iproute2,iptables,jq}
+INSTALLED=systemd,systemd-sysv,ca-certificates,curl
+if [ -n "$NUMBER" ]; then
+  INSTALLED+=,openssh-server,sudo,iproute2,iptables,jq
+else
+  # Only the test of the package reads manual pages, and man-db indexes them after each install.
+  INSTALLED+=,bash-completion,man-db
+fi
 # What the package depends on and recommends, HAProxy, and restic and rsync for servers. apt finds them on the host as if it had fetched them.
 FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic rsync})
+# Runs in a new root. apt's list keeps only the packages that are at hand, because each call of apt reads all of it.
+TRIM='
+  cd /var/cache/apt
+  apt-cache show $(dpkg-query -W | cut -f1) $(ls archives | sed -n "s/_.*//p") >list
+  mv list /var/lib/apt/lists/*_Packages
+  rm -rf ./*.bin /usr/share/doc/* /usr/share/locale/*'
 # Part of a cached root's name, so that other packages give another root.
-CONTENT=$(cksum <<<"$INSTALLED ${FETCHED[*]}" | cut -d' ' -f1)
+CONTENT=$(cksum <<<"$INSTALLED ${FETCHED[*]} $TRIM" | cut -d' ' -f1)
 
 die() { printf 'debian host: %s\n' "$*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || die "must run as root"
@@ -41,18 +54,31 @@ parent_groups() {
   fi
 }
 
-make_root() { # SUITE FILE
-  local suite=$1 file=$2
-  [ ! -e "$file" ] || return 0
-  command -v mmdebstrap >/dev/null || die "mmdebstrap is missing: run deploy/prepare.sh --test"
+root_file() { echo "$CACHE/$1-$CONTENT.tar"; }
+
+# A subshell, so that the host does not inherit the lock.
+make_root() ( # SUITE
+  [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "name bookworm or trixie"
+  suite=$1
+  file=$(root_file "$suite")
   mkdir -p "$CACHE"
+  exec 9>"$file.lock"
+  flock 9
+  [ ! -e "$file" ] || exit 0
+  command -v mmdebstrap >/dev/null || die "mmdebstrap is missing: run deploy/prepare.sh --test"
   echo "making the root of $suite" >&2
-  mmdebstrap --quiet --variant=minbase --include="$INSTALLED" \
+  # Without this hook, Debian 12 installs all of Perl to merge /usr.
+  merging=()
+  [ "$suite" != bookworm ] || merging=(--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr)
+  # No host outlives a power cut, so dpkg need not wait for the disk.
+  TRIM=$TRIM mmdebstrap --quiet --variant=minbase --include="$INSTALLED" --dpkgopt=force-unsafe-io \
     --dpkgopt='path-include=/usr/share/man/*' --skip=cleanup/apt,cleanup/reproducible \
+    --customize-hook='rm -f "$1"/var/cache/apt/archives/*.deb' \
     --customize-hook="chroot \"\$1\" apt-get install -qq -y --download-only --no-install-recommends ${FETCHED[*]} >/dev/null" \
+    --customize-hook='chroot "$1" sh -ec "$TRIM"' "${merging[@]}" \
     "$suite" "$file.new.tar" "deb http://deb.debian.org/debian $suite main" >&2
   mv "$file.new.tar" "$file"
-}
+)
 
 # Runs in the host's new namespaces: mounts what a container manager gives a systemd, and becomes it.
 boot() { # ROOT
@@ -99,12 +125,11 @@ boot() { # ROOT
 }
 
 command_up() { # SUITE
-  local end group pid file=$CACHE/${1:-}-$CONTENT.tar
-  [[ ${1:-} =~ ^(bookworm|trixie)$ ]] || die "up needs bookworm or trixie"
-  make_root "$1" "$file"
+  local end group pid file
+  make_root "$@"
   command_down
   mkdir -p "$STATE/root"
-  tar -C "$STATE/root" -xf "$file"
+  tar -C "$STATE/root" -xf "$(root_file "$1")"
   [ -z "$NUMBER" ] || echo "h$NUMBER" >"$STATE/root/etc/hostname"
   # Modules belong to the kernel of this machine.
   ln -s /dev/null "$STATE/root/etc/systemd/system/systemd-modules-load.service"
@@ -173,10 +198,11 @@ command_down() {
 command=${1:-}
 [ $# -eq 0 ] || shift
 case $command in
+  root) make_root "$@" ;;
   up) command_up "$@" ;;
   exec) command_exec "$@" ;;
   put) cp "$@" "$STATE/root/root/" ;;
   down) command_down ;;
   boot) boot "$@" ;;
-  *) die "usage: debian_host.sh up SUITE | exec COMMAND… | put FILE… | down" ;;
+  *) die "usage: debian_host.sh root SUITE | up SUITE | exec COMMAND… | put FILE… | down" ;;
 esac
