@@ -1,5 +1,5 @@
 // Types each `$` line of docs/tutorial.md and docs/dead-host.md into a shell, beside Debian servers with real sshd, apt and
-// systemd. It prints what they answer, for the pages. This takes minutes, so only the long run has it.
+// systemd. It prints what they answer, for the pages. Only the long run has the dead host.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,8 @@ import { namedPackage } from './shared_packages.ts';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const WAIT_MS = 60_000;
 const EXAMPLE = 'deploy/examples/guestbook';
-const NODES = ['h1', 'h2', 'h3'];
+/** Other nodes fetch an image when they need it. In the long run any node may die, so each has them all. */
+const NODES_WITH_IMAGES = isLong ? ['h1', 'h2', 'h3'] : ['h1'];
 /** Lines that change the shell, and so count for all later ones. */
 const LASTING = /^(?:cd|export) /;
 /** The node that dies on the page. */
@@ -24,11 +25,18 @@ const DEAD = 'h3';
 const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
 const commandsOf = (page: string): readonly string[] => read(`docs/${page}`).match(/(?<=^\$ ).*/gm) ?? [];
 
+/** The warnings that `skein stack deploy` prints on that screen or page. A plan marks each of its own with `!`. */
+function deployWarnings(screen: string): readonly string[] {
+  const output =
+    screen.split(/^\$ /m).find((part) => part.startsWith('skein stack deploy\n')) ?? expect.fail('no deploy');
+  return output.match(/^(?: *! |warning).*/gim) ?? [];
+}
+
 it('the tutorial shows the compose file of the example', () => {
   expect(read('docs/tutorial.md')).toContain(`\`\`\`yaml\n${read(`${EXAMPLE}/compose.yaml`)}\`\`\``);
 });
 
-describe.runIf(isLong && hasServers)('the pages', { timeout: SERVER_LIMIT_MS }, () => {
+describe.runIf(hasServers)('the pages', { timeout: SERVER_LIMIT_MS }, () => {
   let folder = '';
   let servers: Servers;
   const lasting: string[] = [];
@@ -73,7 +81,7 @@ describe.runIf(isLong && hasServers)('the pages', { timeout: SERVER_LIMIT_MS }, 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'skt-tutorial-'));
     // h4 takes the backups, and h5 replaces the dead host.
-    servers = new Servers(projectRoot, folder, 5);
+    servers = new Servers(projectRoot, folder, isLong ? 5 : 4);
     await namedPackage(folder);
     await servers.start();
     await run(`${projectRoot}deploy/web-image.sh`, [join(folder, 'web.tar')]);
@@ -94,14 +102,19 @@ describe.runIf(isLong && hasServers)('the pages', { timeout: SERVER_LIMIT_MS }, 
     expect(
       (await type(lines.slice(0, application))).match(/ Ready +Active +(Leader|Reachable)/g),
     ).toHaveLength(3);
-    await Promise.all(NODES.map(giveImages));
+    await Promise.all(NODES_WITH_IMAGES.map(giveImages));
     const screen = await type(lines.slice(application));
     expect(screen).toContain('Guest book, visit 1\nhello\n');
     expect(screen).toMatch(/^Saved volume guestbook_data.*^Backup \w+ is complete/ms);
     expect(screen).toMatch(/^guestbook_data\S* +h\d +files +good /m);
+    expect.soft(deployWarnings(screen)).toEqual(deployWarnings(read('docs/tutorial.md')));
+    const { stdout: volumes } = await shell('skein volume ls --cluster');
+    expect(volumes.match(/^.* home .*/gm)).toEqual([
+      expect.stringMatching(/^guestbook_data-.* guestbook_db$/),
+    ]);
   });
 
-  it('bring the application back after the death of the host with its data', async () => {
+  it.runIf(isLong)('bring the application back after the death of the host with its data', async () => {
     const { stdout } = await shell(
       "skein service ps -f desired-state=running --format '{{.Node}}' guestbook_db",
     );
