@@ -7,7 +7,7 @@ import { eventually } from '../support/eventually.ts';
 import { type Host, logOf } from '../support/lab.ts';
 import { service } from '../support/services.ts';
 import { hasCommit } from './build.ts';
-import { type Stored, useRelease } from './release.ts';
+import { type Stored, UPGRADE_LIMIT_MS, useRelease } from './release.ts';
 
 const RELEASE = '7555174';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
@@ -51,7 +51,7 @@ function newParts(nodeName: string): Requests {
   };
 }
 
-describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 0.1.0', () => {
+describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 0.1.0', { timeout: UPGRADE_LIMIT_MS }, () => {
   const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE, { managers: 3 });
 
   const expectRefusals = async (host: Host, requests: Requests): Promise<void> => {

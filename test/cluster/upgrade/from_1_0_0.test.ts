@@ -11,14 +11,14 @@ import { type Host, logOf } from '../support/lab.ts';
 import { service } from '../support/services.ts';
 import { domainReaches } from '../support/traffic.ts';
 import { hasCommit } from './build.ts';
-import { type Stored, skein, useRelease } from './release.ts';
+import { type Stored, skein, UPGRADE_LIMIT_MS, useRelease } from './release.ts';
 
 const RELEASE = '53db2ae9';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 /** For a layer of this size, 1.0.0 first tries a protocol of its own, and must fall back to gRPC. */
 const LAYER_BYTES = 5_000_000;
 
-describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 1.0.0', () => {
+describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 1.0.0', { timeout: UPGRADE_LIMIT_MS }, () => {
   const { cluster, upgrade, containersOf, loseLeadership } = useRelease(RELEASE, {
     managers: 3,
     workers: 1,

@@ -10,12 +10,12 @@ import { clientAddress, type Host, lab, logOf, projectRoot, socketOf, stateOf } 
 import { useRsyncGate } from '../support/rsync_gate.ts';
 import { askDomain, domainReaches } from '../support/traffic.ts';
 import { hasCommit } from './build.ts';
-import { skein, useRelease } from './release.ts';
+import { skein, UPGRADE_LIMIT_MS, useRelease } from './release.ts';
 
 const RELEASE = 'a1500f92';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 
-describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 1.1.0', () => {
+describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 1.1.0', { timeout: UPGRADE_LIMIT_MS }, () => {
   const gate = useRsyncGate('slow');
   const { cluster, upgrade, containersOf, loseLeadership, startOld, oldSkein } = useRelease(RELEASE, {
     managers: 3,
@@ -202,6 +202,7 @@ describe.runIf(isLong && hasCommit(RELEASE))('an upgrade from 1.1.0', () => {
     await skein(first, 'exec idle.1 test -e /data/row');
 
     await skein(first, '--as ana service ls');
+    // The manager of 1.1.0 cannot apply the log, and ends again and again. Its agent still reports the release.
     await lab.stop(old);
     await startOld(old);
     await expect.poll(() => skein(first, '--as ana version').catch(String)).toMatch(`upgrade ${old} first`);
