@@ -83,7 +83,7 @@ export class DrbdDevice implements DiskDevice {
   }
 
   async make(sizeBytes: number): Promise<void> {
-    await this.loadModule();
+    await this.loadModules();
     if (Number(readFileSync('/proc/sys/vm/dirty_ratio', 'utf8')) > MAX_DIRTY_PERCENT) {
       throw refusal(
         'its vm.dirty_ratio lets a mirror hang when memory is short: run `sysctl vm.dirty_ratio=20` there',
@@ -98,7 +98,7 @@ export class DrbdDevice implements DiskDevice {
   }
 
   async attach(fencing = HOLDING): Promise<void> {
-    await this.loadModule();
+    await this.loadModules();
     await this.setup('new-resource', this.resource);
     await this.setup('new-minor', this.resource, this.minor, 0);
     writeFileSync(this.claim, this.resource);
@@ -184,7 +184,11 @@ export class DrbdDevice implements DiskDevice {
     await this.backing.dispose(how, this.clock.now());
   }
 
-  private async loadModule(): Promise<void> {
+  private async loadModules(): Promise<void> {
+    // Only systemd makes this file before its module is loaded.
+    if (!existsSync('/dev/loop-control')) {
+      await this.run(['modprobe', 'loop']);
+    }
     if (!existsSync(PROC)) {
       await this.run(['modprobe', 'drbd']);
     }
