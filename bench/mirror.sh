@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# PostgreSQL on three virtual machines: commits on a mirror, on DRBD set up by hand between the same two machines, and on a
+# PostgreSQL on the mixed lab: commits on a mirror, on DRBD set up by hand between the same two machines, and on a
 # plain folder. Then the home loses power. As root, after deploy/prepare.sh --test. It needs pgbench.
 #   bench/mirror.sh [ROUNDS [SECONDS]]      3 rounds of 10 s unless given
 set -euo pipefail
@@ -8,6 +8,7 @@ export SKEIN_LAB=${SKEIN_LAB:-bench} SKEIN_LAB_SUBNET=${SKEIN_LAB_SUBNET:-10.95.
 ROUNDS=${1:-3}
 ROUND_SECONDS=${2:-10}
 WAIT_SECONDS=600
+DATA=/var/lib/postgresql/data
 WAYS=(mirror drbd folder)
 declare -A PORT=([mirror]=5432 [drbd]=5433 [folder]=5434)
 work=$(mktemp -d)
@@ -16,7 +17,7 @@ trap 'deploy/lab-vm.sh down; rm -rf "$work"' EXIT
 address() { echo "$SKEIN_LAB_SUBNET.${1#h}"; }
 on() { bin/skein -H "unix:///run/$SKEIN_LAB-lab-vm/$1/skein.sock" "${@:2}"; }
 inside() { deploy/lab-vm.sh exec "$1" bash -ec "PATH=\$PATH:/usr/lib/drbd; $2"; }
-sql() { PGCONNECT_TIMEOUT=2 psql -h "$(address "$1")" -p "$2" -U postgres -XqAtc "$3"; }
+sql() { PGCONNECT_TIMEOUT=20 psql -h "$(address "$1")" -p "$2" -U postgres -XqAtc "$3"; }
 await() {
   local end=$((SECONDS + WAIT_SECONDS))
   until "$@" >/dev/null 2>&1; do
@@ -25,8 +26,8 @@ await() {
   done
 }
 serve() { # WAY MOUNT [FLAG…]
-  on h1 service create -dq --name "$1" --user postgres --stop-signal SIGINT --config src=start,target=/start.sh \
-    --publish "mode=host,target=5432,published=${PORT[$1]}" --mount "$2,dst=/data" "${@:3}" postgres:test sh /start.sh >/dev/null
+  on h1 service create -dq --name "$1" --env PGDATA=$DATA --stop-signal SIGINT --config src=start,target=/start.sh \
+    --publish "mode=host,target=5432,published=${PORT[$1]}" --mount "$2,dst=$DATA" "${@:3}" postgres:test sh /start.sh >/dev/null
 }
 field() { curl -fsS --unix-socket "/run/$SKEIN_LAB-lab-vm/h1/skein.sock" http://localhost/skein/mirrors | node -p "JSON.parse(fs.readFileSync(0)).Mirrors[0].$1"; }
 is_current() { [ "$(field State) $(field Risk)" = 'current ' ]; }
@@ -39,11 +40,8 @@ by_hand() { # HOST PEER
     drbdsetup-84 connect hand ipv4:$(address "$1"):7789 ipv4:$(address "$2"):7789 --protocol=C --ping-timeout=30"
 }
 
-deploy/lab-vm.sh up 3 >/dev/null
-on h1 swarm init --advertise-addr "$(address h1)" >/dev/null
-token=$(on h1 swarm join-token -q manager)
-for host in h2 h3; do on $host swarm join --token "$token" "$(address h1):2377" >/dev/null; done
-for host in h1 h2 h3; do on $host import /var/cache/skein-test/postgres.tar postgres:test >/dev/null & done
+deploy/lab-vm.sh mixed >/dev/null
+for host in h4 h5; do on $host import /var/cache/skein-test/ready-postgres.tar postgres:test >/dev/null & done
 wait
 on h1 config create start test/cluster/database/start.sh >/dev/null
 await serve mirror type=volume,src=mirror,volume-label=skein.mirror=256m
@@ -54,8 +52,9 @@ by_hand "$home" "$peer"
 by_hand "$peer" "$home"
 await inside "$home" 'drbdsetup-84 cstate 1 | grep -x Connected'
 inside "$home" 'drbdsetup-84 new-current-uuid 1 --clear-bitmap; drbdsetup-84 primary 1
-  mkfs.ext4 -q -b 4096 -E nodiscard /dev/drbd1; mkdir -p /srv/hand; mount -o noatime /dev/drbd1 /srv/hand; chmod 777 /srv/hand'
-serve drbd type=bind,src=/srv/hand --constraint "node.hostname==$home"
+  mkfs.ext4 -q -b 4096 -E nodiscard /dev/drbd1; mkdir -p /srv/hand; mount -o noatime /dev/drbd1 /srv/hand; mkdir /srv/hand/data'
+# A volume, because only that gets the image's database.
+serve drbd type=volume,src=drbd,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=/srv/hand/data --constraint "node.hostname==$home"
 serve folder type=volume,src=folder --constraint "node.hostname==$home"
 for way in "${WAYS[@]}"; do await sql "$home" "${PORT[$way]}" 'create table rows (at timestamptz)'; done
 

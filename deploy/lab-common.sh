@@ -7,6 +7,7 @@
 # as CPUWeight does in deploy/systemd/skeind.service. The kernel shares the processors among sessions (autogroups).
 # shellcheck disable=SC2034
 FIRST='{ echo -10 >/proc/self/autogroup; } 2>/dev/null; exec "$@"'
+BRIDGE=skein-br0
 
 need_root() { [ "$(id -u)" = 0 ] || die "must run as root (namespaces, mounts and links)"; }
 hosts() { [ -d "$STATE" ] || return 0; find "$STATE" -mindepth 1 -maxdepth 1 -type d -name 'h[0-9]*' -printf '%f\n' | sort -V; }
@@ -53,42 +54,43 @@ await_end() { # PID SECONDS
   done
 }
 
-# raise_bridge NAME: makes the lab's bridge in a namespace of its own, where this machine's firewall does not filter it.
+# Makes the lab's bridge in a namespace of its own, where this machine's firewall does not filter it.
 raise_bridge() {
   has_namespace "$SWITCH" && return
   ip netns add "$SWITCH"
   ip -n "$SWITCH" link set lo up
-  ip -n "$SWITCH" link add "$1" type bridge forward_delay 0
-  ip -n "$SWITCH" link set "$1" up
+  ip -n "$SWITCH" link add $BRIDGE type bridge forward_delay 0
+  ip -n "$SWITCH" link set $BRIDGE up
   nsenter --net="/run/netns/$SWITCH" sh -c 'for f in /proc/sys/net/bridge/bridge-nf-call-*; do [ ! -e "$f" ] || echo 0 >"$f"; done' 2>/dev/null || true
-  close_way_out "$1"
+  close_way_out
+  link_machine
 }
 
-# close_way_out BRIDGE: the hosts' default gateway. It refuses every packet at once, so no lab reaches the internet, and
+# The hosts' default gateway. It refuses every packet at once, so no lab reaches the internet, and
 # a daemon that asks for a public registry fails in milliseconds instead of timing out.
 close_way_out() {
-  ip -n "$SWITCH" address add "$GATEWAY_IP/24" dev "$1"
+  ip -n "$SWITCH" address add "$GATEWAY_IP/24" dev $BRIDGE
   ip -n "$SWITCH" route add unreachable default
   nsenter --net="/run/netns/$SWITCH" sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward; echo 0 >/proc/sys/net/ipv4/icmp_ratelimit'
 }
 
 has_link() { ip link show "$1" >/dev/null 2>&1; }
 
-# link_machine BRIDGE: this machine's own place on the bridge.
+# This machine's own place on the bridge.
 link_machine() {
   insist ip link add "$MACHINE_LINK" type veth peer name machine netns "$SWITCH"
-  ip -n "$SWITCH" link set machine master "$1" up
+  ip -n "$SWITCH" link set machine master $BRIDGE up
   ip address add "$MACHINE_IP/24" dev "$MACHINE_LINK"
   give6 "$MACHINE_IP" "$MACHINE_LINK"
   ip link set "$MACHINE_LINK" up
 }
 
-# link_to_bridge BRIDGE PORT NAMESPACE ADDRESS: a host's or the client's eth0.
+# link_to_bridge PORT NAMESPACE ADDRESS: a host's or the client's eth0.
 link_to_bridge() {
-  insist ip -n "$SWITCH" link add "$2" type veth peer name eth0 netns "$3"
-  ip -n "$SWITCH" link set "$2" master "$1" up
-  ip -n "$3" address add "$4/24" dev eth0
-  give6 "$4" eth0 -n "$3"
-  ip -n "$3" link set eth0 up
-  ip -n "$3" route add default via "$GATEWAY_IP"
+  insist ip -n "$SWITCH" link add "$1" type veth peer name eth0 netns "$2"
+  ip -n "$SWITCH" link set "$1" master $BRIDGE up
+  ip -n "$2" address add "$3/24" dev eth0
+  give6 "$3" eth0 -n "$2"
+  ip -n "$2" link set eth0 up
+  ip -n "$2" route add default via "$GATEWAY_IP"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A lab of virtual machines: hosts with a kernel of their own (IPVS, cgroup v2). qemu boots Debian's cloud kernel, with KVM
-# if a guest starts in it, else in software. Without KVM, User Mode Linux is many times faster: deploy/lab-vm/uml.sh makes it.
+# if a guest starts in it, else in software. Managers are too slow there, so some hosts may be namespaces of deploy/lab.sh.
 # The commands are those of deploy/lab.sh, so the same tests run on both. Machines h1…hN (SUBNET.1…N), an outside client
 # (SUBNET.250) and this machine (SUBNET.254) are on one bridge in a namespace of its own. `cut` drops packets there.
 set -euo pipefail
@@ -26,18 +26,23 @@ CABLE_MTU=9000
 MEMORY_MIB=${SKEIN_LAB_VM_MEMORY:-1024}
 PACKAGE=${SKEIN_LAB_VM_PACKAGE:-}
 DATA_DISK_SIZE=8G
-READY_SECONDS=${SKEIN_LAB_VM_READY_SECONDS:-240}
+READY_SECONDS=${SKEIN_LAB_VM_READY_SECONDS:-600}
 END_SECONDS=60
 PROBE_SECONDS=5
 # Keeps the answer to whether a guest starts in KVM here. A reboot empties this directory.
 KVM_ANSWER=/run/skein.kvm
-UML_KERNEL=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/uml/linux
+# Under this name, deploy/lab.sh takes this lab's switch and client for its own.
+NAMESPACE_LAB=$NAME-vm
+MIXED_MANAGERS=(h1 h2 h3)
+# An emulated machine may be silent for seconds.
+MIXED_HEARTBEAT=10s
 
 usage() {
   cat <<'TEXT'
 usage: deploy/lab-vm.sh COMMAND
 
-  up N                 boot machines h1…hN (no swarm yet) and their network
+  mixed [N]            raise a swarm: h1, h2 and h3 are managers in namespaces, and N machines (2) run all tasks
+  up N [HOST…]         boot machines h1…hN (no swarm yet) and their network. The named hosts are namespaces instead
   down                 end every machine and leave nothing behind
   ls, status           the machines and how they are
   exec HOST CMD…       run a command in a machine (hN), or in the client's network on this machine (client)
@@ -52,8 +57,8 @@ usage: deploy/lab-vm.sh COMMAND
   console HOST         what the machine wrote on its serial console
 
 Options for every skeind go into SKEIN_LAB_FLAGS, e.g. SKEIN_LAB_FLAGS='--balancer nft' (taken at boot and start).
-SKEIN_LAB_VM_MEMORY is MiB of each machine (1024). SKEIN_LAB_VM_ENGINE says what runs the machines: kvm, tcg or
-uml; without it kvm where that works, else tcg. The API of hN is the unix socket that `ls` shows.
+SKEIN_LAB_VM_MEMORY is MiB of each machine (1024). SKEIN_LAB_VM_ENGINE says what runs the machines: kvm or
+tcg; without it kvm where that works, else tcg. The API of hN is the unix socket that `ls` shows.
 SKEIN_LAB_VM_PACKAGE names a Debian package of skein, which the machines run in place of this build (taken at up).
 With a package for arm64, qemu emulates that processor.
 TEXT
@@ -65,6 +70,9 @@ die() { printf 'lab-vm: %s\n' "$*" >&2; exit 1; }
 number_of() { [[ $1 =~ ^h([1-9][0-9]?)$ ]] || die "no such machine: $1 (machines are h1, h2, …)"; printf '%s' "${BASH_REMATCH[1]}"; }
 in_switch() { nsenter --net="/run/netns/$SWITCH" "$@"; }
 known_port() { [ "$1" = client ] || known "$1"; }
+namespace_lab() { SKEIN_LAB=$NAMESPACE_LAB SKEIN_LAB_SUBNET=$SUBNET "$here/deploy/lab.sh" "$@"; }
+is_namespace() { [ -L "$RUN/$1" ]; }
+skein_on() { "$here/bin/skein" -H "unix://$RUN/$1/skein.sock" "${@:2}"; }
 
 # alive PIDFILE WORD: the process, if it is still the one that wrote the file.
 alive() {
@@ -94,17 +102,16 @@ engine() { # DIRECTORY-OF-BASE
   if is_arm64 "$1"; then printf tcg; return; fi
   case ${SKEIN_LAB_VM_ENGINE:-} in
     kvm | tcg) printf '%s' "$SKEIN_LAB_VM_ENGINE" ;;
-    uml) [ -x "$UML_KERNEL" ] || die "no $UML_KERNEL: deploy/lab-vm/uml.sh makes it"; printf uml ;;
     '') if has_kvm "$1"; then printf kvm; else printf tcg; fi ;;
-    *) die "SKEIN_LAB_VM_ENGINE is kvm, tcg or uml" ;;
+    *) die "SKEIN_LAB_VM_ENGINE is kvm or tcg" ;;
   esac
 }
 
-raise_network() { # COUNT
+raise_network() { # MACHINE…
   [ -e "$tools/forwarder.js" ] && [ -e "$here/dist/.built" ] || die "skein is not built: run deploy/prepare.sh first"
   [ -e /dev/net/tun ] || { mkdir -p /dev/net && mknod /dev/net/tun c 10 200; }
   if ! has_namespace "$SWITCH"; then
-    raise_bridge lab0
+    raise_bridge
     ip -n "$SWITCH" link add agents type bridge forward_delay 0
     ip -n "$SWITCH" address add "$MANAGEMENT.254/24" dev agents
     ip -n "$SWITCH" link set agents up
@@ -114,20 +121,19 @@ table bridge lab {
   chain forward { type filter hook forward priority 0; policy accept; iifname . oifname @cuts drop; }
 }
 RULES
-    link_machine lab0
     ip netns add "$CLIENT"
     ip -n "$CLIENT" link set lo up
-    link_to_bridge lab0 client "$CLIENT" "$CLIENT_IP"
+    link_to_bridge client "$CLIENT" "$CLIENT_IP"
   fi
   if ! forwarder_pid >/dev/null; then
     (
       cd /
-      exec setsid nsenter --net="/run/netns/$SWITCH" node "$tools/forwarder.js" "$RUN" "$1" "$MANAGEMENT" >>"$STATE/forwarder.log" 2>&1 </dev/null
+      exec setsid nsenter --net="/run/netns/$SWITCH" node "$tools/forwarder.js" "$RUN" "$MANAGEMENT" "$@" >>"$STATE/forwarder.log" 2>&1 </dev/null
     ) &
     echo $! >"$RUN/forwarder.pid"
     disown
-    local end=$((SECONDS + 10))
-    until [ -S "$RUN/h$1/skein.sock" ]; do
+    local end=$((SECONDS + READY_SECONDS))
+    until [ -S "$RUN/${*: -1}/skein.sock" ]; do
       [ "$SECONDS" -lt "$end" ] || die "the forwarder of the machines' sockets does not start: $(tail -n 5 "$STATE/forwarder.log")"
       sleep 0.05
     done
@@ -138,13 +144,13 @@ RULES
 plug() {
   ip -n "$SWITCH" link show "$1" >/dev/null 2>&1 && return
   ip -n "$SWITCH" tuntap add dev "$1" mode tap
-  ip -n "$SWITCH" link set "$1" mtu $CABLE_MTU master lab0 up
+  ip -n "$SWITCH" link set "$1" mtu $CABLE_MTU master $BRIDGE up
   ip -n "$SWITCH" tuntap add dev "agent-$1" mode tap
   ip -n "$SWITCH" link set "agent-$1" master agents up
 }
 
 boot_machine() { # HOST BASE
-  local host=$1 base=$2 number engine words quotas=()
+  local host=$1 base=$2 number engine words
   number=$(number_of "$host")
   machine_pid "$host" >/dev/null && return
   mkdir -p "$STATE/$host" "$RUN/$host"
@@ -152,17 +158,11 @@ boot_machine() { # HOST BASE
   printf '%s\n' "$engine" >"$RUN/$host/engine"
   if [ ! -e "$STATE/$host/data.img" ]; then
     truncate -s $DATA_DISK_SIZE "$STATE/$host/data.img"
-    # The kernel of User Mode Linux has no quotas, and mounts no disk that has them.
-    [ "$engine" = uml ] || quotas=(-O quota,project)
-    PATH=$PATH:/usr/sbin mkfs.ext4 -q -F -m 0 "${quotas[@]}" -E lazy_itable_init=1,lazy_journal_init=1 "$STATE/$host/data.img"
+    PATH=$PATH:/usr/sbin mkfs.ext4 -q -F -m 0 -O quota,project -E lazy_itable_init=1,lazy_journal_init=1 "$STATE/$host/data.img"
   fi
   plug "$host"
   words="quiet lab.name=$host lab.address=$SUBNET.$number lab.address6=$(address6_of "$SUBNET.$number") lab.gateway=$GATEWAY_IP lab.mtu=${SKEIN_LAB_VM_MTU:-1500} lab.management=$MANAGEMENT.$number lab.flags=$(printf '%s' "${SKEIN_LAB_FLAGS:-}" | tr ' ' ',')"
-  if [ "$engine" = uml ]; then
-    boot_process "$host" "$number" "$base" "$words"
-  else
-    boot_qemu "$host" "$number" "$base" "$words" "$engine"
-  fi
+  boot_qemu "$host" "$number" "$base" "$words" "$engine"
 }
 
 mac_of() { printf '52:54:00:5e:%s:%02x' "$1" "$2"; } # NETWORK NUMBER
@@ -170,7 +170,8 @@ mac_of() { printf '52:54:00:5e:%s:%02x' "$1" "$2"; } # NETWORK NUMBER
 boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
   local host=$1 number=$2 base=$3 words=$4 accel=$5 cpu=host qemu=qemu-system-x86_64 board=pc console=ttyS0
   # qemu emulates the vector and string instructions of later models slowly. Without random addresses it can reuse translations.
-  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps'; }
+  # The kernel's check of its timer panics if this machine is busy at that moment.
+  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps no_timer_check'; }
   # Ampere Altra and Graviton 2 have this core.
   if is_arm64 "$base"; then qemu=qemu-system-aarch64 board=virt cpu=neoverse-n1 console=ttyAMA0; fi
   # cache=unsafe: what the guest wrote survives its power-off in the memory of this machine. It need not reach the disk.
@@ -190,22 +191,10 @@ boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
   { echo -10 >"/proc/$(cat "$RUN/$host/machine.pid")/autogroup"; } 2>/dev/null || true
 }
 
-# Boots a User Mode Linux, which is a process of this machine. Each system call wakes that kernel, and that is three times
-# as fast on the same processor.
-boot_process() { # HOST NUMBER BASE WORDS
-  local host=$1 number=$2 base=$3 words=$4
-  rm -f "$RUN/$host/root.cow"
-  (
-    cd /
-    # shellcheck disable=SC2086
-    exec setsid sh -c "$FIRST" sh taskset -c $(((number + $(cut -d. -f2 <<<"$SUBNET")) % $(nproc))) nsenter --net="/run/netns/$SWITCH" "$UML_KERNEL" "uml_dir=$RUN/$host/" umid=machine "mem=${MEMORY_MIB}M" \
-      "ubda=$RUN/$host/root.cow,$base/root.img" "ubdb=$STATE/$host/data.img" "ubdcr=$STATE/product.img" \
-      root=/dev/ubda rw init=/sbin/init con=null con0=null,fd:1 ssl=null $words \
-      "vec0:transport=tap,gro=1,ifname=$host,mac=$(mac_of 00 "$number")" \
-      "vec1:transport=tap,gro=1,ifname=agent-$host,mac=$(mac_of 01 "$number")" >"$RUN/$host/console.log" 2>&1 </dev/null
-  ) &
-  echo $! >"$RUN/$host/machine.pid"
-  disown
+raise_namespace_host() {
+  mkdir -p "/var/lib/$NAMESPACE_LAB-lab/$1"
+  ln -sfT "/run/$NAMESPACE_LAB-lab/$1" "$RUN/$1"
+  namespace_lab boot "$1"
 }
 
 await_daemon() {
@@ -213,6 +202,7 @@ await_daemon() {
   until curl -fsS --max-time 10 --unix-socket "$RUN/$host/skein.sock" http://localhost/_ping >/dev/null 2>&1; do
     if [ "$SECONDS" -ge "$end" ] || ! machine_pid "$host" >/dev/null; then
       tail -n 20 "$RUN/$host/console.log" >&2 || true
+      machine_pid "$host" >/dev/null || die "$host: the machine ended while it booted (console: $RUN/$host/console.log)"
       die "$host: skeind did not answer within $READY_SECONDS s (console: $RUN/$host/console.log)"
     fi
     sleep 0.2
@@ -229,8 +219,7 @@ in_machine() { # HOST CMD…
 power_off() {
   local pid
   pid=$(machine_pid "$1") || return 0
-  # Programs in a User Mode Linux are processes of its group. End them with their kernel.
-  if [ "$(ps -o pgid= -p "$pid" | tr -d ' ')" = "$pid" ]; then kill -KILL -- "-$pid"; else kill -KILL "$pid"; fi
+  kill -KILL "$pid"
   await_end "$pid" 10 || die "$1: process $pid cannot be killed"
   rm -f "$RUN/$1/machine.pid"
 }
@@ -247,47 +236,70 @@ base_directory() {
   cat "$STATE/base"
 }
 
-command_up() {
+raise_hosts() { # COUNT [NAMESPACE-HOST…]
   need_root
-  [[ ${1:-} =~ ^[1-9][0-9]?$ ]] || die "up needs the number of machines, 1 to 99"
-  [ "${SKEIN_LAB_VM_ENGINE:-}" = uml ] || command -v qemu-system-x86_64 >/dev/null || die "qemu-system-x86 is missing: run deploy/prepare.sh --test"
-  local number base
+  [[ ${1:-} =~ ^[1-9][0-9]?$ ]] || die "up needs the number of hosts, 1 to 99"
+  command -v qemu-system-x86_64 >/dev/null || die "qemu-system-x86 is missing: run deploy/prepare.sh --test"
+  local count=$1 host base all machines=()
+  shift
+  all=$(seq -s ' ' -f 'h%g' "$count")
+  for host in "$@"; do [[ " $all " == *" $host "* ]] || die "$host is none of the hosts $all"; done
+  for host in $all; do [[ " $* " == *" $host "* ]] || machines+=("$host"); done
+  [ "${#machines[@]}" -gt 0 ] || die "no host would be a machine: use deploy/lab.sh"
+  if forwarder_pid >/dev/null && [ "$(cat "$STATE/layout")" != "$count $*" ]; then
+    die "the lab is up with other hosts: end it first (down)"
+  fi
   base=$(base_directory)
-  if forwarder_pid >/dev/null && [ ! -d "$STATE/h$1" ]; then die "the lab is up with fewer machines: end it first (down)"; fi
-  for number in $(seq "$1"); do mkdir -p "$STATE/h$number" "$RUN/h$number"; done
-  raise_network "$1"
-  for number in $(seq "$1"); do boot_machine "h$number" "$base"; done
-  for number in $(seq "$1"); do await_daemon "h$number"; done
-  command_ls
+  echo "$count $*" >"$STATE/layout"
+  for host in $all; do mkdir -p "$STATE/$host"; done
+  for host in "${machines[@]}"; do mkdir -p "$RUN/$host"; done
+  raise_network "${machines[@]}"
+  for host in "${machines[@]}"; do boot_machine "$host" "$base"; done
+  for host in "$@"; do raise_namespace_host "$host"; done
+  for host in "${machines[@]}"; do await_daemon "$host"; done
+}
+
+# The managers are drained, so that no task and no mirror uses this machine's kernel.
+command_mixed() { # MACHINES
+  [[ $1 =~ ^[1-9]$ ]] || die "mixed needs the number of machines, 1 to 9"
+  local host role availability
+  raise_hosts $((${#MIXED_MANAGERS[@]} + $1)) "${MIXED_MANAGERS[@]}"
+  skein_on h1 swarm init --advertise-addr "$SUBNET.1" --availability drain --dispatcher-heartbeat $MIXED_HEARTBEAT >/dev/null ||
+    die "h1 cannot begin a swarm. If the lab has one already, use that, or end the lab first (down)"
+  for host in $(hosts | tail -n +2); do
+    if is_namespace "$host"; then role=manager availability=drain; else role=worker availability=active; fi
+    skein_on "$host" swarm join --token "$(skein_on h1 swarm join-token -q $role)" --availability $availability \
+      --advertise-addr "$SUBNET.$(number_of "$host")" "$SUBNET.1:2377" >/dev/null
+  done
 }
 
 command_down() {
   need_root
-  local host pid namespace
+  local host pid
   for host in $(hosts); do power_off "$host"; done
   if pid=$(forwarder_pid); then
     kill -KILL "$pid"
     await_end "$pid" 10 || die "process $pid cannot be killed"
   fi
-  for namespace in "$SWITCH" "$CLIENT"; do
-    if has_namespace "$namespace"; then ip netns delete "$namespace"; fi
-  done
+  # This also removes the switch and the client.
+  namespace_lab down
   insist_gone "$MACHINE_LINK"
   rm -rf "$RUN" "$STATE"
 }
 
 command_ls() {
-  local host state
-  printf '%-6s %-14s %-8s %s\n' HOST ADDRESS STATE SOCKET
+  local host kind state
+  printf '%-6s %-10s %-14s %-8s %s\n' HOST KIND ADDRESS STATE SOCKET
   for host in $(hosts); do
-    if ! machine_pid "$host" >/dev/null; then
+    if is_namespace "$host"; then kind=namespace; else kind=machine; fi
+    if ! machine_pid "$host" >/dev/null && ! has_namespace "$NAMESPACE_LAB-$host"; then
       state=off
     elif curl -fsS --max-time 5 --unix-socket "$RUN/$host/skein.sock" http://localhost/_ping >/dev/null 2>&1; then
       state=up
     else
       state=stopped
     fi
-    printf '%-6s %-14s %-8s %s\n' "$host" "$SUBNET.$(number_of "$host")" "$state" "$RUN/$host/skein.sock"
+    printf '%-6s %-10s %-14s %-8s %s\n' "$host" "$kind" "$SUBNET.$(number_of "$host")" "$state" "$RUN/$host/skein.sock"
   done
 }
 
@@ -357,8 +369,15 @@ command_heal() {
 main() {
   local command=${1:-}
   [ $# -eq 0 ] || shift
+  if is_namespace "${1:-}"; then
+    case $command in
+      exec | stop | start | kill | boot | logs) namespace_lab "$command" "$@"; return ;;
+      reboot | console) die "$1 is a namespace, and $command is for machines" ;;
+    esac
+  fi
   case $command in
-    up) command_up "$@" ;;
+    mixed) command_mixed "${1:-2}"; command_ls ;;
+    up) raise_hosts "$@"; command_ls ;;
     down) command_down ;;
     ls | status) command_ls ;;
     exec) command_exec "$@" ;;

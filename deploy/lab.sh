@@ -91,8 +91,7 @@ raise_switch() {
   mkdir -p "$STATE" "$RUN/uts"
   weigh_containers
   chmod 711 "$STATE" "$RUN"
-  raise_bridge skein-br0
-  has_link "$MACHINE_LINK" || link_machine skein-br0
+  raise_bridge
   has_namespace "$CLIENT" || raise_namespace client
 }
 
@@ -109,7 +108,7 @@ plug() {
   local name=$1 namespace
   namespace=$(namespace_of "$name")
   ip -n "$namespace" link show eth0 >/dev/null 2>&1 && return
-  link_to_bridge skein-br0 "$name" "$namespace" "$(address_of "$name")"
+  link_to_bridge "$name" "$namespace" "$(address_of "$name")"
 }
 
 # The cgroup directories of a host: every v1 hierarchy, or the one of v2.

@@ -93,6 +93,7 @@ if [ "${1:-}" = --test ]; then
   fi
   ensure_packages knot-dnsutils || say "knot's tools cannot be installed: the tests of the DNS challenge will be skipped"
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
+  deploy/ready-postgres-image.sh || say "the image with a ready database cannot be made: the tests of mirrors will be skipped"
   command -v psql >/dev/null || ensure_packages postgresql-client || say "psql cannot be installed: the tests of mirrors will be skipped"
   deploy/mariadb-image.sh || say "the image of MariaDB cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"

@@ -10,6 +10,6 @@ export default defineConfig({
     fileParallelism: false,
     pool: 'forks',
     testTimeout: 240_000,
-    hookTimeout: 500_000,
+    hookTimeout: 900_000,
   },
 });

@@ -1,14 +1,14 @@
 // Forwards unix sockets of this machine into the lab's virtual machines. Each machine has two: one for the agent inside it,
 // one for its skeind. The forwarder runs in the namespace of the management network.
 //
-//   forwarder.js DIRECTORY COUNT SUBNET      serves DIRECTORY/hN/{agent,skein}.sock; the agent of hN is SUBNET.N
+//   forwarder.js DIRECTORY SUBNET hN…      serves DIRECTORY/hN/{agent,skein}.sock; the agent of hN is SUBNET.N
 import { chmodSync, rmSync } from 'node:fs';
 import { type Socket, createConnection, createServer } from 'node:net';
 import { AGENT_PORT, type Job } from './job.ts';
 
 const SKEIN_SOCKET = '/run/skein/skein.sock';
 
-const [directory = '', count = '0', subnet = ''] = process.argv.slice(2);
+const [directory = '', subnet = '', ...hosts] = process.argv.slice(2);
 
 function serve(path: string, take: (socket: Socket) => void): void {
   rmSync(path, { force: true });
@@ -31,9 +31,9 @@ function forward(host: string, caller: Socket, job?: Job): void {
   agent.pipe(caller);
 }
 
-for (let number = 1; number <= Number(count); number += 1) {
-  const machine = `${directory}/h${number}`;
-  const agent = `${subnet}.${number}`;
+for (const host of hosts) {
+  const machine = `${directory}/${host}`;
+  const agent = `${subnet}.${host.slice(1)}`;
   serve(`${machine}/agent.sock`, (socket) => forward(agent, socket));
   serve(`${machine}/skein.sock`, (socket) => forward(agent, socket, { connect: SKEIN_SOCKET }));
 }

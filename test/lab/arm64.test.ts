@@ -8,29 +8,26 @@ import { AnyImageRegistry, anyImageMirror } from '../cluster/support/any_image.t
 import { Cluster, init, token } from '../cluster/support/cluster.ts';
 import { run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
-import { addressOf, lab, projectRoot, socketOf } from '../cluster/support/lab.ts';
+import { addressOf, type Host, lab, projectRoot } from '../cluster/support/lab.ts';
 import { parseWeb } from '../cluster/support/traffic.ts';
 import { BUILD_LIMIT_MS, makePackages } from '../install/packages.ts';
 import { shell } from './support/kernel.ts';
-import { namespaceHost } from './support/namespace_host.ts';
+import { skeinOn } from './support/mixed_lab.ts';
 
 const STEP_LIMIT_MS = 600_000;
 const PAGE = 'cgi-bin/index.cgi';
 const FLAGS = `--registry-mirror ${anyImageMirror}`;
 
-const cluster = new Cluster({ managers: 1 });
+const cluster = new Cluster({ managers: 1, workers: 1 });
 const registry = new AnyImageRegistry();
 const folder = mkdtempSync(join(tmpdir(), 'skt-arm64-'));
 
-/** The command runs outside, because an emulated processor takes seconds for each start of it. */
-function commandAt(socket: string) {
-  return async (line: string, ...more: readonly string[]) => {
-    const words = ['-H', `unix://${socket}`, ...line.split(' '), ...more];
-    return (await run(`${projectRoot}bin/skein`, words, { timeoutMs: STEP_LIMIT_MS })).stdout.trim();
-  };
+function commandOn(host: Host) {
+  return async (line: string, ...more: readonly string[]) =>
+    (await skeinOn(host, [...line.split(' '), ...more])).trim();
 }
-const arm64 = commandAt(socketOf('h1'));
-const amd64 = commandAt(namespaceHost.socket);
+const arm64 = commandOn('h1');
+const amd64 = commandOn('h2');
 const replicasOn = async (skein: typeof arm64) => (await skein('ps -q -f name=web')).split('\n');
 
 async function everyReplicaAnswers(replicas: number, ask: () => Promise<string>): Promise<void> {
@@ -43,7 +40,7 @@ async function everyReplicaAnswers(replicas: number, ask: () => Promise<string>)
 }
 
 async function publishedPortsReach(replicas: number): Promise<void> {
-  for (const address of [addressOf('h1'), namespaceHost.address]) {
+  for (const address of cluster.hosts.map(addressOf)) {
     const curl = ['curl', '-fsS', '-m', '20', '--noproxy', '*', `http://${address}:8080/${PAGE}`];
     await everyReplicaAnswers(replicas, async () => (await lab.exec('client', curl)).stdout);
   }
@@ -51,20 +48,17 @@ async function publishedPortsReach(replicas: number): Promise<void> {
 
 beforeAll(async () => {
   await lab.down();
-  await namespaceHost.down();
   const made = await run(`${projectRoot}deploy/lab-vm/image.sh`, ['base', 'arm64'], {
     timeoutMs: BUILD_LIMIT_MS,
   });
   const base = made.stdout.trim();
   await makePackages(folder, readFileSync(join(base, 'node')), 'arm64');
-  await lab.up(1, { SKEIN_LAB_VM_PACKAGE: join(folder, 'skein.deb'), SKEIN_LAB_FLAGS: FLAGS });
-  await namespaceHost.up(FLAGS);
+  await lab.up(2, { SKEIN_LAB_VM_PACKAGE: join(folder, 'skein.deb'), SKEIN_LAB_FLAGS: FLAGS }, ['h2']);
   await registry.start(join(base, 'busybox'));
 }, 3 * BUILD_LIMIT_MS);
 afterAll(async () => {
   await registry.stop();
   await lab.down();
-  await namespaceHost.down();
   rmSync(folder, { recursive: true, force: true });
 });
 beforeEach(({ onTestFailed }) => onTestFailed(() => cluster.showLogs()));

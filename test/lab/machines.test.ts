@@ -93,23 +93,19 @@ describe('a swarm of machines', () => {
     expect(new Set(tasks.map((task) => task.NodeID)).size).toBe(3);
   });
 
-  // User Mode Linux has no AppArmor.
-  test.skipIf(process.env['SKEIN_LAB_VM_ENGINE'] === 'uml')(
-    'AppArmor confines containers: the host’s settings are out of reach, whatever else would allow it',
-    async () => {
-      const [task] = await cluster.running('web');
-      const host = task === undefined ? 'h1' : await cluster.hostOf(task);
-      expect(await shell(host, `cat /proc/${pidOf(task)}/attr/current`)).toBe('docker-default (enforce)\n');
-      const write = (file: string) => `(v=$(cat ${file}); echo $v >${file}) 2>/dev/null && echo ${file}; `;
-      const files = [
-        '/proc/sys/kernel/shmmax',
-        '/proc/sys/vm/swappiness',
-        '/sys/module/apparmor/parameters/audit',
-      ];
-      const line = `echo exec docker-default >/proc/self/attr/exec; exec sh -c '${files.map(write).join('')}true'`;
-      expect(await shell(host, line)).toBe('/proc/sys/kernel/shmmax\n');
-    },
-  );
+  test('AppArmor confines containers: the host’s settings are out of reach, whatever else would allow it', async () => {
+    const [task] = await cluster.running('web');
+    const host = task === undefined ? 'h1' : await cluster.hostOf(task);
+    expect(await shell(host, `cat /proc/${pidOf(task)}/attr/current`)).toBe('docker-default (enforce)\n');
+    const write = (file: string) => `(v=$(cat ${file}); echo $v >${file}) 2>/dev/null && echo ${file}; `;
+    const files = [
+      '/proc/sys/kernel/shmmax',
+      '/proc/sys/vm/swappiness',
+      '/sys/module/apparmor/parameters/audit',
+    ];
+    const line = `echo exec docker-default >/proc/self/attr/exec; exec sh -c '${files.map(write).join('')}true'`;
+    expect(await shell(host, line)).toBe('/proc/sys/kernel/shmmax\n');
+  });
 });
 
 test('a container is paused, measured and limited by cgroup v2', async () => {

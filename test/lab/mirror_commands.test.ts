@@ -1,26 +1,26 @@
 // The life of a mirror as people lead it, under writing clients. Each test goes on where the one before ended.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { HAS_TOOLS, KEYS_FILE, REST_TARGET, useBackupBed } from '../cluster/backups/bed.ts';
-import { useCluster } from '../cluster/support/cluster.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab } from '../cluster/support/lab.ts';
-import { canMirror, type MirrorJson, MirrorScene, STEP_MS, WAIT_MS } from './mirror/scene.ts';
+import { canMirror, type MirrorJson, MirrorScene, WAIT_MS } from './mirror/scene.ts';
 import { shell } from './support/kernel.ts';
+import { STEP_MS, skeinOn, useMixedLab } from './support/mixed_lab.ts';
 
 const MIB = 2 ** 20;
-const MOUNT = 'type=volume,src=shop_data,dst=/data';
+const MOUNT = 'type=volume,src=shop_data,dst=/var/lib/postgresql/data';
 
 describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_MS }, () => {
-  const scene = new MirrorScene(useBackupBed(() => useCluster({ managers: 3 })));
-  const skein = (line: string, host: Host = 'h1') => scene.skein(host, line);
+  const scene = new MirrorScene(useBackupBed(() => useMixedLab(3)));
+  const skein = (line: string, host: Host = 'h1') => skeinOn(host, line.split(' '));
   const thirdOf = ({ Home, Mirror }: MirrorJson) =>
-    scene.cluster.hosts.find((host) => host !== Home && host !== Mirror) ?? Home;
+    scene.cluster.workers.find((host) => host !== Home && host !== Mirror) ?? Home;
   const disksOn = async (host: Host) =>
     (await shell(host, 'ls /var/lib/skein/mirrors')).split('\n').filter(Boolean);
   const noneIsLeft = () =>
     eventually('no node has a disk', WAIT_MS, async () => {
       expect(await scene.mirrors()).toEqual([]);
-      expect((await Promise.all(scene.cluster.hosts.map(disksOn))).flat()).toEqual([]);
+      expect((await Promise.all(scene.cluster.workers.map(disksOn))).flat()).toEqual([]);
       return true;
     });
   const serverPid = async () =>
@@ -35,14 +35,14 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     const capture = (filter: string) =>
       shell(
         Home,
-        `timeout 3 tcpdump -nq -c 5 -i eth0 'dst ${addressOf(Mirror)} and ${filter}' 2>/dev/null | grep -c IP; true`,
+        `timeout 20 tcpdump -nq -c 5 -i eth0 'dst ${addressOf(Mirror)} and ${filter}' 2>/dev/null | grep -c IP; true`,
       );
     expect([await capture('esp'), await capture('tcp port 7800')]).toEqual(['5\n', '0\n']);
   });
 
   test('a larger label grows it, and a restart of both daemons stops nothing', async () => {
     await scene.deploy('160m');
-    await scene.until('it has grown', 'h1', ({ SizeBytes }) => SizeBytes === 160 * MIB);
+    await scene.until('it has grown', ({ SizeBytes }) => SizeBytes === 160 * MIB);
     const { Home, Mirror } = await scene.atRest();
     await eventually('the file system has grown', WAIT_MS, async () => {
       const blocks = await shell(Home, 'stat -fc %b /var/lib/skein/volumes/shop_data/_data');
@@ -76,7 +76,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     await skein(`volume move shop_data ${before.Mirror}`);
     expect(await scene.atRest()).toMatchObject({ Home: before.Mirror, Mirror: before.Home });
     await skein(`node drain ${before.Mirror}`);
-    await scene.until('the home has left', 'h1', ({ Home }) => Home === before.Home);
+    await scene.until('the home has left', ({ Home }) => Home === before.Home);
     await skein(`node update --availability active ${before.Mirror}`);
     await scene.atRest();
     await skein(`volume mirror --node ${third} shop_data`);
@@ -111,9 +111,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     expect(lost).not.toContain(scene.writers.acknowledged[0]?.id);
     scene.writers.giveUp(lost);
     const { Mirror } = await scene.atRest();
-    expect(await shell(Home, 'ls /var/lib/skein/volumes/shop_data.before-*/_data/db')).toContain(
-      'PG_VERSION',
-    );
+    expect(await shell(Home, 'ls /var/lib/skein/volumes/shop_data.before-*/_data')).toContain('PG_VERSION');
     await skein(`volume create --node ${Mirror} shop_data`);
     await lab.kill(Home);
     await scene.acknowledged(Home);
@@ -122,23 +120,16 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
   });
 
   test('a mirror that is behind waits for a person, and the old home sets its disk aside', async () => {
-    const before = await scene.atRest();
-    const { Home, Mirror } = before;
-    const third = thirdOf(before);
-    await lab.cut(Home, Mirror);
-    await lab.cut(third, Mirror);
-    await scene.until(
-      'the home goes on alone',
-      third,
-      ({ State, IsServing }) => State === 'alone' && IsServing,
-    );
+    const { Home, Mirror } = await scene.atRest();
+    await scene.cutOff(Mirror);
+    await scene.until('the home goes on alone', ({ State, IsServing }) => State === 'alone' && IsServing);
     await scene.expectAllRows();
     await lab.kill(Home);
     await lab.heal();
-    const { Risk } = await scene.until('the advice', third, (one) => one.Risk.includes('volume promote'));
+    const { Risk } = await scene.until('the advice', (one) => one.Risk.includes('volume promote'));
     expect(Risk).toContain('`skein volume promote shop_data`');
-    expect(await scene.mirrors(third)).toMatchObject([{ Home, IsServing: false }]);
-    await skein('volume promote --force shop_data', third);
+    expect(await scene.mirrors()).toMatchObject([{ Home, IsServing: false }]);
+    await skein('volume promote --force shop_data');
     await scene.acknowledged(Home);
     const lost = await scene.writers.lostOn(Mirror);
     expect(lost).not.toEqual([]);
@@ -150,7 +141,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     const files = await eventually('the disk is set aside', WAIT_MS, () =>
       shell(
         Home,
-        'mkdir -p /tmp/read && mount -t ext4 -o loop /var/lib/skein/mirrors/*.aside-*/data.img /tmp/read && ls /tmp/read/shop_data/_data/db',
+        'mkdir -p /tmp/read && mount -t ext4 -o loop /var/lib/skein/mirrors/*.aside-*/data.img /tmp/read && ls /tmp/read/shop_data/_data',
       ),
     );
     expect(files).toContain('PG_VERSION');
@@ -162,12 +153,8 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     for (const host of scene.cluster.hosts) {
       await skein('swarm leave --force', host);
     }
-    await skein(`swarm init --advertise-addr ${addressOf('h1')}`);
-    const token = (await skein('swarm join-token -q manager')).trim();
-    for (const host of scene.cluster.hosts.slice(1)) {
-      await skein(`swarm join --token ${token} ${addressOf('h1')}:2377`, host);
-    }
-    await scene.until('the disks are found', 'h1', ({ State }) => State === 'current');
+    await lab.mixed(scene.cluster.workers.length);
+    await scene.until('the disks are found', ({ State }) => State === 'current');
     await scene.deploy('128m');
     await scene.atRest();
   });

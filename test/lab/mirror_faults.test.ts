@@ -1,13 +1,13 @@
 // PostgreSQL on a mirror, under writing clients, through seeded faults. No acknowledged row may be lost, and no person helps.
-// By itself it has two faults. SKEIN_LONG_TESTS=1 has 100, SKEIN_STEPS another number, and SKEIN_SEEDS another seed.
+// Each kind of fault comes once. SKEIN_STEPS sets another number of faults, and SKEIN_SEEDS another seed.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { randomInt, seededRandom } from '../../shared/random.ts';
-import { useCluster } from '../cluster/support/cluster.ts';
 import { FAULTS, type Fault } from './mirror/faults.ts';
-import { canMirror, MirrorScene, STEP_MS } from './mirror/scene.ts';
+import { canMirror, MirrorScene } from './mirror/scene.ts';
+import { STEP_MS, useMixedLab } from './support/mixed_lab.ts';
 
-const { SKEIN_LONG_TESTS, SKEIN_SEEDS = '1', SKEIN_STEPS = '100' } = process.env;
+const { SKEIN_SEEDS = '1', SKEIN_STEPS = Object.keys(FAULTS).length } = process.env;
 const random = seededRandom(Number(SKEIN_SEEDS));
 
 /** Each kind comes once before any comes again. */
@@ -20,11 +20,10 @@ function drawn(count: number): readonly Fault[] {
   return faults;
 }
 
-const history: readonly Fault[] =
-  SKEIN_LONG_TESTS === '1' ? drawn(Number(SKEIN_STEPS)) : ['the home is cut off', 'the home loses power'];
+const history = drawn(Number(SKEIN_STEPS));
 
 describe.runIf(canMirror)(`a mirrored database, seed ${SKEIN_SEEDS}`, { timeout: STEP_MS }, () => {
-  const scene = new MirrorScene(useCluster({ managers: 3 }));
+  const scene = new MirrorScene(useMixedLab());
   beforeAll(() => scene.open(), STEP_MS);
   afterAll(async () => {
     await scene.writers.stop();
@@ -34,9 +33,10 @@ describe.runIf(canMirror)(`a mirrored database, seed ${SKEIN_SEEDS}`, { timeout:
   test.for(history.map((fault, index) => [index + 1, fault] as const))('%i: %s', async ([, fault]) => {
     const before = await scene.atRest();
     const { Home: home, Mirror: mirror } = before;
-    const third = scene.cluster.hosts.find((host) => host !== home && host !== mirror) ?? home;
+    const leader = await scene.cluster.leader();
+    const witness = leader === 'h1' ? 'h2' : 'h1';
     await delay(randomInt(random, 0, 1_000));
-    await FAULTS[fault]({ scene, random, before, home, mirror, third });
+    await FAULTS[fault]({ scene, random, before, home, mirror, leader, witness });
     await scene.atRest();
   });
 });

@@ -1,7 +1,7 @@
 // IPVS drops no request while a service is scaled and updated and a node drains. test/cluster/no_drop.test.ts has the same
 // clients on nftables.
 // Runs only with SKEIN_LAB_MACHINES=1. It needs an idle machine, because otherwise the load starves the managers.
-// Add SKEIN_LONG_TESTS=1 and SKEIN_LAB_VM_ENGINE=uml for 100,000 requests a case, which takes most of an hour. Then there
+// Add SKEIN_LONG_TESTS=1 for seven minutes of load in each case, which needs KVM and most of an hour. Then there
 // are three managers, a daemon is killed, the leader is lost, a node leaves, and some connections stay idle throughout.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';

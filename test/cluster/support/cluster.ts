@@ -4,7 +4,17 @@ import { errorMessage } from '../../../shared/errors.ts';
 import { run } from './command.ts';
 import { Engine, type NodeJson, type TaskJson } from './engine.ts';
 import { eventually } from './eventually.ts';
-import { addressOf, type Host, isVirtual, lab, labName, logOf, projectRoot, socketOf } from './lab.ts';
+import {
+  addressOf,
+  type Host,
+  isMachine,
+  isVirtual,
+  lab,
+  labName,
+  logOf,
+  projectRoot,
+  socketOf,
+} from './lab.ts';
 
 export const WEB_IMAGE = 'web:1';
 const IMAGE_FILE = `/tmp/${labName}-cluster-test-web.tar`;
@@ -28,7 +38,12 @@ export interface Layout {
 /** Registers the hooks that raise and end a swarm around all tests of a file. */
 export function useCluster(layout: Layout): Cluster {
   const cluster = new Cluster(layout);
-  beforeAll(() => cluster.raise());
+  return useRaised(cluster, () => cluster.raise());
+}
+
+/** The same for a swarm that is raised in another way. */
+export function useRaised(cluster: Cluster, raise: () => Promise<void>): Cluster {
+  beforeAll(raise);
   afterAll(() => lab.down());
   beforeEach(({ onTestFailed }) => {
     onTestFailed(() => cluster.showLogs());
@@ -59,8 +74,7 @@ export class Cluster {
   async raiseHere(): Promise<void> {
     const { flags } = this.layout;
     await lab.up(this.hosts.length, flags === undefined ? {} : { SKEIN_LAB_FLAGS: flags });
-    await run(`${projectRoot}deploy/web-image.sh`, [IMAGE_FILE]);
-    await Promise.all(this.hosts.map((host) => importWebImage(host)));
+    await importWebImage(...this.hosts);
     if (this.layout.swarm === false) {
       return;
     }
@@ -169,7 +183,7 @@ export class Cluster {
     for (const host of this.hosts) {
       const lines = (await logOf(host)).slice(-SHOWN_LOG_LINES);
       process.stderr.write(`--- ${host}: last lines of skeind.log\n${lines.join('\n')}\n`);
-      if (isVirtual) {
+      if (isMachine(host)) {
         process.stderr.write(`--- ${host}: the machine\n${await stateOfMachine(host)}\n`);
       }
     }
@@ -189,8 +203,13 @@ async function stateOfMachine(host: Host): Promise<string> {
   );
 }
 
+export async function importWebImage(...hosts: readonly Host[]): Promise<void> {
+  await run(`${projectRoot}deploy/web-image.sh`, [IMAGE_FILE]);
+  await Promise.all(hosts.map(sendWebImage));
+}
+
 /** By the API itself, since a machine has no docker command. */
-export async function importWebImage(host: Host): Promise<void> {
+async function sendWebImage(host: Host): Promise<void> {
   const changes = ['CMD ["/bin/busybox","httpd","-f","-p","0.0.0.0:80","-h","/www"]', 'ENV PATH=/bin'];
   const [repo = '', tag = ''] = WEB_IMAGE.split(':');
   const query = new URLSearchParams([

@@ -1,6 +1,7 @@
 // deploy/lab.sh as typed functions: hosts h1, h2, … on namespaces of this machine, or with SKEIN_LAB_KIND=vm
 // deploy/lab-vm.sh: virtual machines. Name and subnet come from SKEIN_LAB and SKEIN_LAB_SUBNET, so that two labs can stand
 // side by side.
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { type CommandOptions, type CommandResult, run } from './command.ts';
@@ -10,7 +11,7 @@ export type Host = `h${number}`;
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 export const isVirtual = process.env['SKEIN_LAB_KIND'] === 'vm';
 const SCRIPT = `${ROOT}deploy/${isVirtual ? 'lab-vm' : 'lab'}.sh`;
-const UP_TIMEOUT_MS = isVirtual ? 420_000 : 90_000;
+const UP_TIMEOUT_MS = isVirtual ? 900_000 : 90_000;
 
 export const labName = process.env['SKEIN_LAB'] ?? 'skein';
 export const subnet = process.env['SKEIN_LAB_SUBNET'] ?? (isVirtual ? '10.97.0' : '10.99.0');
@@ -53,7 +54,11 @@ function script(args: readonly string[], options: CommandOptions = {}): Promise<
 }
 
 export const lab = {
-  up: (hosts: number, env: Readonly<Record<string, string>> = {}) => script(['up', String(hosts)], { env }),
+  /** @param namespaces among machines, the hosts that are namespaces instead */
+  up: (hosts: number, env: Readonly<Record<string, string>> = {}, namespaces: readonly Host[] = []) =>
+    script(['up', String(hosts), ...namespaces], { env }),
+  /** Machines only: a swarm of three managers in namespaces, and so many machines. */
+  mixed: (machines: number) => script(['mixed', String(machines)]),
   down: () => script(['down']),
   exec: (host: Host | 'client', command: readonly string[], options?: CommandOptions) =>
     script(['exec', host, ...command], options),
@@ -75,6 +80,10 @@ export const lab = {
   shape: (host: Host, ...shape: readonly string[]) => script(['shape', host, ...shape]),
   heal: () => script(['heal']),
 };
+
+export function isMachine(host: Host): boolean {
+  return existsSync(`${runDirectoryOf(host)}/engine`);
+}
 
 /** Machines only: whether their processors are emulated, and so some 13 times slower than this machine's. */
 export async function isEmulated(host: Host): Promise<boolean> {

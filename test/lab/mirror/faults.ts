@@ -12,31 +12,36 @@ export interface Stage {
   readonly before: MirrorJson;
   readonly home: Host;
   readonly mirror: Host;
-  readonly third: Host;
+  /** A manager that does not lead, and that no fault hits. */
+  readonly witness: Host;
+  readonly leader: Host;
 }
 
-const aloneOn = ({ scene, third }: Stage, host: Host) =>
+const aloneOn = ({ scene, witness }: Stage, host: Host) =>
   scene.until(
     `${host} goes on alone`,
-    third,
     (one) => one.State === 'alone' && one.Home === host && one.IsServing,
+    witness,
   );
 
 /** The database must serve on the survivor while the fault lasts. */
 async function survives(stage: Stage, survivor: Host): Promise<void> {
   await aloneOn(stage, survivor);
-  await stage.scene.acknowledged(survivor === stage.home ? stage.mirror : stage.home);
+  await stage.scene.acknowledged(otherThan(stage, survivor));
 }
 
-async function dies(stage: Stage, host: Host): Promise<void> {
-  await lab.kill(host);
-  await survives(stage, host === stage.home ? stage.mirror : stage.home);
-  await lab.boot(host);
+const otherThan = ({ home, mirror }: Stage, host: Host) => (host === home ? mirror : home);
+
+async function dies(stage: Stage, host: Host, ...managers: readonly Host[]): Promise<void> {
+  const dead = [host, ...managers];
+  await Promise.all(dead.map((one) => lab.kill(one)));
+  await survives(stage, otherThan(stage, host));
+  await Promise.all(dead.map((one) => lab.boot(one)));
 }
 
-async function cut(stage: Stage, survivor: Host, ...cuts: readonly Promise<unknown>[]): Promise<void> {
-  await Promise.all(cuts);
-  await survives(stage, survivor);
+async function isCutOff(stage: Stage, host: Host, cut = lab.cut): Promise<void> {
+  await stage.scene.cutOff(host, cut);
+  await survives(stage, otherThan(stage, host));
   await lab.heal();
 }
 
@@ -46,14 +51,14 @@ const setDisk = ({ before }: Stage, host: Host, flag: '+i' | '-i') =>
 
 async function diskFails(stage: Stage, host: Host): Promise<void> {
   await setDisk(stage, host, '+i');
-  await survives(stage, host === stage.home ? stage.mirror : stage.home);
+  await survives(stage, otherThan(stage, host));
   await setDisk(stage, host, '-i');
 }
 
 /** A failed disk gets a full copy, which takes long enough to be hit. */
 async function duringCopy(stage: Stage, second: () => Promise<unknown>): Promise<void> {
   await diskFails(stage, stage.mirror);
-  await stage.scene.until('the copy runs', stage.third, ({ State }) => State !== 'alone');
+  await stage.scene.until('the copy runs', ({ State }) => State !== 'alone');
   await delay(randomInt(stage.random, 0, 2_000));
   await second();
 }
@@ -92,19 +97,16 @@ export const FAULTS = {
   'the mirror loses power': (stage) => dies(stage, stage.mirror),
   'the home restarts at once': ({ home }) => restarts(home),
   'both lose power': ({ home, mirror }) => restarts(home, mirror),
-  'the leader dies': async (stage) => {
-    const leader = await stage.scene.cluster.leader();
-    await (leader === stage.third ? restarts(leader) : dies(stage, leader));
-  },
-  'the home is cut off': (stage) =>
-    cut(stage, stage.mirror, lab.cut(stage.home, stage.mirror), lab.cut(stage.home, stage.third)),
-  'nobody hears the home': (stage) =>
-    cut(stage, stage.mirror, lab.cutOneWay(stage.home, stage.mirror), lab.cutOneWay(stage.home, stage.third)),
-  'the mirror is cut off': (stage) =>
-    cut(stage, stage.home, lab.cut(stage.mirror, stage.home), lab.cut(stage.mirror, stage.third)),
+  'the leader restarts': ({ leader }) => restarts(leader),
+  // In a small cluster, these are one host.
+  'the leader dies with the home': (stage) => dies(stage, stage.home, stage.leader),
+  'the leader dies with the mirror': (stage) => dies(stage, stage.mirror, stage.leader),
+  'the home is cut off': (stage) => isCutOff(stage, stage.home),
+  'nobody hears the home': (stage) => isCutOff(stage, stage.home, lab.cutOneWay),
+  'the mirror is cut off': (stage) => isCutOff(stage, stage.mirror),
   'the home does not hear the mirror': async (stage) => {
     await lab.cutOneWay(stage.mirror, stage.home);
-    await stage.scene.until('the link is given up', stage.third, ({ State }) => State !== 'current');
+    await stage.scene.until('the link is given up', ({ State }) => State !== 'current');
     await stage.scene.acknowledged();
     await lab.heal();
   },

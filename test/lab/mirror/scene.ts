@@ -1,19 +1,19 @@
-// Three virtual machines, each a manager, with PostgreSQL on a mirrored volume and clients that write to it.
+// PostgreSQL on a mirrored volume of the mixed lab, and clients that write to it.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Cluster } from '../../cluster/support/cluster.ts';
-import { run } from '../../cluster/support/command.ts';
 import { eventually } from '../../cluster/support/eventually.ts';
-import { type Host, projectRoot, socketOf } from '../../cluster/support/lab.ts';
+import { type Host, lab, projectRoot } from '../../cluster/support/lab.ts';
+import { changeFlags } from '../../cluster/support/server_images.ts';
+import { skeinOn } from '../support/mixed_lab.ts';
 import { Writers } from './writers.ts';
 
-/** Made by deploy/postgres-image.sh. */
-const IMAGE_FILE = '/var/cache/skein-test/postgres.tar';
+/** Made by deploy/ready-postgres-image.sh. */
+const IMAGE_FILE = '/var/cache/skein-test/ready-postgres.tar';
 /** For emulated machines on busy processors. */
 export const WAIT_MS = 100_000;
-export const STEP_MS = 900_000;
 /** A question costs a machine much of its time. */
 const REST_MS = 700;
 export const canMirror = existsSync(IMAGE_FILE) && spawnSync('psql', ['--version']).status === 0;
@@ -36,28 +36,30 @@ export class MirrorScene {
     this.cluster = cluster;
   }
 
-  async skein(host: Host, line: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
-    const words = ['-H', `unix://${socketOf(host)}`, ...line.split(' ')];
-    return (await run(`${projectRoot}bin/skein`, words, { timeoutMs: STEP_MS, env })).stdout;
-  }
-
   async open(): Promise<void> {
-    await Promise.all(
-      this.cluster.hosts.map((host) => this.skein(host, `import ${IMAGE_FILE} postgres:test`)),
-    );
+    const { workers } = this.cluster;
+    const words = ['import', ...changeFlags('postgres'), IMAGE_FILE, 'postgres:test'];
+    await Promise.all(workers.map((host) => skeinOn(host, words)));
     await this.deploy('128m');
-    this.writers.start(this.cluster.hosts);
+    this.writers.start(workers);
   }
 
   deploy(size: string): Promise<string> {
-    return this.skein('h1', `stack deploy -c ${projectRoot}test/lab/mirror/stack.yml shop`, { SIZE: size });
+    return skeinOn('h1', ['stack', 'deploy', '-c', `${projectRoot}test/lab/mirror/stack.yml`, 'shop'], {
+      SIZE: size,
+    });
+  }
+
+  /** Drops all packets between the host and the others. @param cut `lab.cutOneWay` drops only those from it */
+  async cutOff(host: Host, cut = lab.cut): Promise<void> {
+    await Promise.all(this.cluster.hosts.filter((other) => other !== host).map((other) => cut(host, other)));
   }
 
   async mirrors(from: Host = 'h1'): Promise<readonly MirrorJson[]> {
     return ((await this.cluster.on(from).call('GET', '/skein/mirrors')) as { Mirrors: MirrorJson[] }).Mirrors;
   }
 
-  until(what: string, from: Host, holds: (mirror: MirrorJson) => boolean): Promise<MirrorJson> {
+  until(what: string, holds: (mirror: MirrorJson) => boolean, from: Host = 'h1'): Promise<MirrorJson> {
     return eventually(what, WAIT_MS, async () => {
       const [mirror] = await this.mirrors(from);
       if (mirror === undefined || !holds(mirror)) {
@@ -91,7 +93,6 @@ export class MirrorScene {
     await this.expectAllRows();
     return this.until(
       'the mirror is current',
-      'h1',
       (one) => one.State === 'current' && one.IsServing && one.Risk === '',
     );
   }

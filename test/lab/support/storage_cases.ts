@@ -56,9 +56,8 @@ export function storageCases(cluster: Cluster, isWhole: boolean): void {
       return task?.Status.State === 'rejected' ? task.Status.Err : undefined;
     });
 
-  // User Mode Linux is built without NFS, CIFS and quotas. On emulated processors these cases take minutes.
-  const hasServers = isWhole && process.env['SKEIN_LAB_VM_ENGINE'] !== 'uml';
-  describe.runIf(hasServers)('volumes of a machine', () => {
+  // On emulated processors these cases take minutes.
+  describe.runIf(isWhole)('volumes of a machine', () => {
     test('replicas on two machines share files by NFS 3, NFS 4 and CIFS', async () => {
       await shell(SERVER, SERVE);
       for (const host of CLIENTS) {
