@@ -1,8 +1,7 @@
 // Kills real daemons and managers with SIGKILL at random moments, one or all at once. Meanwhile several clients write, and
 // services grow and shrink. Afterwards every manager has every acknowledged object unchanged, and all kernels match the
 // store.
-// SKEIN_KILLS sets the number of kills, and SKEIN_KILL_SEED chooses them. SKEIN_KILL_SECONDS limits the time on a slow
-// machine.
+// SKEIN_KILLS sets the number of kills, and SKEIN_KILL_SEED chooses them.
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type Random, randomInt, seededRandom } from '../../shared/random.ts';
@@ -17,7 +16,6 @@ import { scaled, service } from './support/services.ts';
 
 const KILLS = Number(process.env['SKEIN_KILLS'] ?? (isLong ? 200 : 10));
 const SEED = Number(process.env['SKEIN_KILL_SEED'] ?? Date.now() % 100_000);
-const SECONDS = Number(process.env['SKEIN_KILL_SECONDS'] ?? (isLong ? Number.POSITIVE_INFINITY : 12));
 const CLIENTS = 6;
 /** Objects that a client keeps before it removes its oldest. */
 const MAX_OBJECTS = 40;
@@ -167,10 +165,8 @@ describe(`${KILLS} kills of seed ${SEED}`, () => {
       }
       const writers = Array.from({ length: CLIENTS }, (_, at) => new Writer(`client${'x'.repeat(at)}`));
       const running = writers.map((writer) => writer.run());
-      const end = performance.now() + SECONDS * 1000;
-      let kills = 0;
       try {
-        for (; kills < KILLS && performance.now() < end; kills += 1) {
+        for (let kills = 0; kills < KILLS; kills += 1) {
           await stir(random);
           await delay(randomInt(random, 100, 1_500));
           const kind = KINDS[randomInt(random, 0, KINDS.length - 1)] ?? 'the manager';
@@ -189,9 +185,9 @@ describe(`${KILLS} kills of seed ${SEED}`, () => {
       }
       const acknowledged = writers.reduce((sum, writer) => sum + writer.acknowledged, 0);
       const unanswered = writers.reduce((sum, writer) => sum + writer.unanswered, 0);
-      expect(acknowledged).toBeGreaterThan(kills);
+      expect(acknowledged).toBeGreaterThan(KILLS);
       process.stderr.write(
-        `${kills} kills of seed ${SEED}: ${acknowledged} writes acknowledged, ${unanswered} not answered\n`,
+        `${KILLS} kills of seed ${SEED}: ${acknowledged} writes acknowledged, ${unanswered} not answered\n`,
       );
       for (const host of cluster.hosts) {
         const configs = (await cluster.on(host).call('GET', '/configs')) as readonly ConfigJson[];
