@@ -2,16 +2,13 @@
 // Never name a test of safety here: of lost data, secrets, kill -9, partitions or dropped requests. A rare loss would pass.
 const CLUSTER_TESTS = [
   'attachable',
-  'client_address',
   'container',
   'diagnosis',
   'figures',
   'host_networks',
   'images',
   'ipv6_only',
-  'local_services',
   'names_under_load',
-  'network_features',
   'network_use',
   'overlay',
   'propagation',

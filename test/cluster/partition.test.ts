@@ -136,7 +136,10 @@ describe("the lab's end", () => {
       run('ip', ['-br', 'link']),
       readFile('/proc/self/mountinfo', 'utf8'),
     ]);
-    const mine = (text: string) => text.split('\n').filter((line) => line.includes(`${labName}-lab`));
+    // Other labs stand beside this one, and their names end alike.
+    const folders = [`/run/${labName}-lab/`, `/var/lib/${labName}-lab/`];
+    const mine = (text: string) =>
+      text.split('\n').filter((line) => folders.some((folder) => line.includes(folder)));
     expect(
       mine(processes.stdout).filter((line) => line.includes('skeind') || line.includes('conmon')),
     ).toEqual([]);

@@ -7,6 +7,9 @@ const SLOWNESS = process.env['SKEIN_LAB_KIND'] === 'vm' ? 6 : 1;
 /** Added to every wait, because a shared machine stalls for seconds. So no wait asserts a speed. */
 const SLACK_MS = 15_000;
 const POLL_MS = 50 * SLOWNESS;
+/** Each question takes processor time from the daemons. So the pauses of a long wait grow. */
+const PAUSE_GROWTH = 1.3;
+const LONGEST_PAUSE_MS = 8 * POLL_MS;
 
 /**
  * Calls the condition until it returns something other than `undefined` or `false`; that is the answer.
@@ -21,7 +24,7 @@ export async function eventually<T>(
   const limitMs = timeoutMs * SLOWNESS + SLACK_MS;
   const end = performance.now() + limitMs;
   let last = 'the condition was false';
-  for (;;) {
+  for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * PAUSE_GROWTH, LONGEST_PAUSE_MS)) {
     try {
       const value = await condition();
       if (value !== undefined && value !== false) {
@@ -34,7 +37,7 @@ export async function eventually<T>(
     if (performance.now() >= end) {
       throw new Error(`waited ${limitMs} ms in vain for: ${what} (${last})`);
     }
-    await delay(POLL_MS);
+    await delay(pauseMs);
   }
 }
 

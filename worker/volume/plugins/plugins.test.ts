@@ -1,4 +1,4 @@
-// A node's volumes beside a fake plugin. test/cluster/volume_plugins.test.ts has the real mounts.
+// A node's volumes beside a fake plugin. test/cluster/two_nodes/volume_plugins.ts has the real mounts.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -5,11 +5,11 @@ import { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import Dockerode from 'dockerode';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { useCluster, WEB_IMAGE } from '../cluster/support/cluster.ts';
-import { type Host, lab, stateOf } from '../cluster/support/lab.ts';
-import { service } from '../cluster/support/services.ts';
+import { WEB_IMAGE } from '../support/cluster.ts';
+import { type Host, lab, stateOf } from '../support/lab.ts';
+import { service } from '../support/services.ts';
+import { cluster } from './cluster.ts';
 
-const cluster = useCluster({ managers: 1, workers: 1 });
 /** Where the container of each node finds the socket, as a path of this machine. */
 const sockets = new Map<Host, string>();
 

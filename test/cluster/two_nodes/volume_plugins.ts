@@ -1,10 +1,11 @@
 // Volumes of a real plugin, `rclone serve docker`, whose files lie in a folder that all hosts see.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect } from 'vitest';
-import { Background } from './support/background.ts';
-import { useCluster, WEB_IMAGE } from './support/cluster.ts';
-import { type Host, lab, stateOf } from './support/lab.ts';
-import { BOX, compose, QUICK, test } from './support/stack_bed.ts';
+import { Background } from '../support/background.ts';
+import { WEB_IMAGE } from '../support/cluster.ts';
+import { type Host, lab, stateOf } from '../support/lab.ts';
+import { BOX, compose, QUICK, test } from '../support/stack_bed.ts';
+import { cluster } from './cluster.ts';
 
 const HAS_TOOLS = ['/usr/bin/rclone', '/usr/bin/fusermount3', '/dev/fuse'].every((path) => existsSync(path));
 const SERVER = `${stateOf('h1')}/server`;
@@ -31,7 +32,6 @@ const mountsOf = (host: Host) =>
     .filter((line) => line.includes(`${stateOf(host)}/`) && line.includes('fuse.rclone'));
 
 describe.runIf(HAS_TOOLS)('rclone as a volume plugin', () => {
-  const cluster = useCluster({ managers: 1, workers: 1 });
   const plugins: Background[] = [];
   afterEach(() => Promise.all(plugins.splice(0).map((plugin) => plugin.end())));
 

@@ -4,15 +4,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { useCluster, WEB_IMAGE } from './support/cluster.ts';
-import type { TaskJson } from './support/engine.ts';
-import { always, eventually } from './support/eventually.ts';
-import { SECOND, scaled, service, withContainer } from './support/services.ts';
-import { useDocker } from './support/docker.ts';
-import { lab } from './support/lab.ts';
-import { fetchText } from './support/traffic.ts';
-
-const cluster = useCluster({ managers: 1, workers: 1 });
+import { WEB_IMAGE } from '../support/cluster.ts';
+import type { TaskJson } from '../support/engine.ts';
+import { always, eventually } from '../support/eventually.ts';
+import { SECOND, scaled, service, withContainer } from '../support/services.ts';
+import { useDocker } from '../support/docker.ts';
+import { lab } from '../support/lab.ts';
+import { fetchText } from '../support/traffic.ts';
+import { cluster } from './cluster.ts';
 
 /** Watches a service while work goes on: the fewest and the most tasks that ran at once. */
 class Watch {

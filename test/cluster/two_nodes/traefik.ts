@@ -1,11 +1,11 @@
 // The real Traefik routes to a service by its labels. With the label that the doctor advises, updates drop no request.
 // Each test continues from the one before.
 import { beforeAll, describe, expect, test } from 'vitest';
-import { condaTool } from '../support/conda_tools.ts';
-import { useCluster } from './support/cluster.ts';
-import { addressOf, lab, namespaceOf } from './support/lab.ts';
-import { Load, type LoadReport, loadService } from './support/load.ts';
-import { SECOND, service, withContainer } from './support/services.ts';
+import { condaTool } from '../../support/conda_tools.ts';
+import { addressOf, lab, namespaceOf } from '../support/lab.ts';
+import { Load, type LoadReport, loadService } from '../support/load.ts';
+import { SECOND, service, withContainer } from '../support/services.ts';
+import { cluster } from './cluster.ts';
 
 const traefik = condaTool('traefik-3');
 const PORT = 8080;
@@ -43,7 +43,6 @@ async function targets(): Promise<readonly string[]> {
 }
 
 describe.runIf(traefik)('behind Traefik', () => {
-  const cluster = useCluster({ managers: 1, workers: 1 });
   const engine = cluster.on('h1');
 
   beforeAll(async () => {

@@ -1,12 +1,12 @@
 // Services on networks that each node carries by itself: `bridge`, and bridge and macvlan networks of the swarm.
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { useCluster, WEB_IMAGE } from './support/cluster.ts';
-import { useDocker } from './support/docker.ts';
-import { eventually } from './support/eventually.ts';
-import { lab, stateOf, subnet } from './support/lab.ts';
+import { WEB_IMAGE } from '../support/cluster.ts';
+import { useDocker } from '../support/docker.ts';
+import { eventually } from '../support/eventually.ts';
+import { lab, stateOf, subnet } from '../support/lab.ts';
+import { cluster } from './cluster.ts';
 
-const cluster = useCluster({ managers: 1, workers: 1 });
 const [manager, worker] = [useDocker('h1'), useDocker('h2')];
 
 const CREATE = 'service create -d --no-resolve-image --stop-grace-period 10ms --restart-delay 200ms';

@@ -1,13 +1,13 @@
 // What compose files need of real nodes: ports on one address, fixed addresses, container names, checks by own name,
 // hooks, and the network of another service.
 import { afterAll, expect, test } from 'vitest';
-import { useCluster, WEB_IMAGE } from './support/cluster.ts';
-import { useDocker } from './support/docker.ts';
-import { eventually } from './support/eventually.ts';
-import { lab, stateOf, subnet } from './support/lab.ts';
-import { StackFolder } from './support/stack_folder.ts';
+import { WEB_IMAGE } from '../support/cluster.ts';
+import { useDocker } from '../support/docker.ts';
+import { eventually } from '../support/eventually.ts';
+import { lab, stateOf, subnet } from '../support/lab.ts';
+import { StackFolder } from '../support/stack_folder.ts';
+import { cluster } from './cluster.ts';
 
-const cluster = useCluster({ managers: 1, workers: 1 });
 const docker = useDocker('h1');
 
 type Place = Parameters<typeof lab.exec>[0];
