@@ -1,11 +1,8 @@
 #!/usr/bin/env bash
 # Every check of the project, on a fresh machine or a used one: installs what is missing, then format,
 # lint, types, generated code, unit and property tests, the simulator, tests on a cluster of real daemons, the
-# compatibility tests with the docker command, and the tests of networks on a virtual machine with IPVS.
+# compatibility tests with the docker command, and the main job and a mirror on virtual machines.
 # Ends by itself and cleans up, also when it fails.
-#   test/run.sh               all
-#   test/run.sh quick         the static checks, the unit tests that need no root and are not heavy, and 6 simulated histories
-#   test/run.sh long          also a swarm of virtual machines, and the long form of other tests (several hours more)
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -14,19 +11,50 @@ if [ ! -t 1 ]; then
   export NO_COLOR=1
   unset FORCE_COLOR
 fi
+. test/long_parts.sh
+
+usage() {
+  cat <<'TEXT'
+usage: test/run.sh              the usual run
+       test/run.sh quick        static checks, most unit tests, 6 histories
+       test/run.sh long PART…   only these parts, with an hour for each
+       test/run.sh long         the usual run and all parts: many hours
+
+TEXT
+  echo "The parts: ${LONG_PARTS[*]}" | fmt -w 80
+}
+refuse() { { echo "$1"; usage; } >&2; exit 2; }
+
+form=${1:-}
+parts=("${@:2}")
+case $form in
+  '' | quick) [ "${#parts[@]}" = 0 ] || refuse 'only the long run has parts' ;;
+  long) for part in "${parts[@]}"; do printf '%s\n' "${LONG_PARTS[@]}" | grep -xF -- "$part" >/dev/null || refuse "no such part: $part"; done ;;
+  -h | --help | help) usage; exit ;;
+  *) refuse "no such run: $form" ;;
+esac
+
 reports=$(mktemp -d)
 . test/steps.sh
-lab_used=
-vm_lab_used=
 # The process group of the simulator, while it runs beside other tests.
 simulator=
+
+# Tests end their own labs, unless they are killed. test/cluster/support/labs.ts has the prefixes.
+end_labs() {
+  local name state
+  for name in {,{b..z}-}"${SKEIN_LAB:-skein}"; do
+    [ ! -d "/var/lib/$name-lab-vm" ] || SKEIN_LAB=$name deploy/lab-vm.sh down
+    [ ! -d "/var/lib/$name-lab" ] || SKEIN_LAB=$name deploy/lab.sh down
+    for state in "/var/lib/$name-debian"{,[1-9]}; do
+      [ ! -d "$state" ] || SKEIN_LAB=$name SKEIN_DEBIAN_HOST=${state##*-debian} test/install/debian_host.sh down
+    done
+  done
+}
 
 finish() {
   end_trees "${asides[@]}"
   [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
-  [ -z "$vm_lab_used" ] || deploy/lab-vm.sh down >/dev/null 2>&1 || true
-  [ -z "$lab_used" ] || deploy/lab.sh down >/dev/null 2>&1 || true
-  [ -z "$lab_used" ] || SKEIN_LAB=b-${SKEIN_LAB:-skein} deploy/lab.sh down >/dev/null 2>&1 || true
+  [ "$form" = quick ] || end_labs >/dev/null 2>&1
   rm -rf "$reports"
 }
 trap finish EXIT
@@ -47,6 +75,10 @@ start_simulator() {
 }
 
 await_simulator() {
+  local process
+  # From now on it gives way to nobody, or it would never end on a busy machine.
+  echo 0 2>/dev/null >"/proc/$simulator/autogroup"
+  for process in $(pgrep -s "$simulator"); do chrt --all-tasks --other --pid 0 "$process" 2>/dev/null; done
   gate 'rest of the simulation' wait "$simulator"
   simulator=
   cat "$reports/sim.log"
@@ -62,9 +94,6 @@ on_newest_node() {
   PATH=$reports/bin:$PATH suite node-26-unit 300 --config vitest.config.ts shared/rpc/
   PATH=$reports/bin:$PATH suite node-26-cluster 300 --config test/cluster.config.ts test/compat/any_node.test.ts
 }
-
-# Unit tests that have a long form. test/cluster.config.ts lists the others.
-LONGER_UNITS=(test/fuzz/fuzz.test.ts test/compose/agreement.test.ts census.test.ts many_nodes.test.ts worker/proxy/test/)
 
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
@@ -82,28 +111,11 @@ prepare() {
   timed "$1" deploy/prepare.sh "$2" || { echo "the machine could not be prepared"; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 }
 
-has_machines() { command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null; }
-
-on_virtual_machine() {
-  has_machines || { skip 'lab tests' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
-  vm_lab_used=1
-  if [ "$form" = long ]; then
-    SKEIN_LONG_TESTS=1 suite lab 1500 --config test/lab.config.ts kernel_units
-  else
-    suite lab 1500 --config test/lab.config.ts kernel_units
-  fi
-}
-
-# Three managers are too slow in qemu without KVM. User Mode Linux takes up to a quarter of an hour to build, once on each machine.
-# Only the simulator runs beside these tests, because it gives way.
-with_mirrors() {
-  has_machines || { skip 'tests of mirrors' 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
-  gate 'User Mode Linux' deploy/lab-vm/uml.sh
-  if [ "$form" = long ]; then
-    SKEIN_LAB_VM_ENGINE=uml SKEIN_LONG_TESTS=1 suite mirrors 14400 --config test/lab.config.ts mirror_
-  else
-    SKEIN_LAB_VM_ENGINE=uml suite mirrors 1500 --config test/lab.config.ts mirror_faults
-  fi
+# if_machines NAME COMMAND…
+if_machines() {
+  command -v qemu-system-x86_64 >/dev/null && command -v mmdebstrap >/dev/null ||
+    { skip "$1" 'qemu-system-x86 and mmdebstrap cannot be installed here'; return; }
+  "${@:2}"
 }
 
 # The virtual machine has one processor. These tests take the others, and give way to it.
@@ -112,47 +124,48 @@ units_beside_machine() {
   suite unit 1800 --config vitest.config.ts --project shared --project alone --project heavy
 }
 
-form=${1:-}
-prepare prepare --dev
-# These need only the npm packages. On a fresh machine they end while the test tools are fetched.
-aside checks static_checks
-prepare 'test tools' --test
+prepare_tools() {
+  prepare 'test tools' --test
+  # Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
+  export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
+  unset NODE_EXTRA_CA_CERTS
+}
 
-# Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
-export SKEIN_NPM_CA_CERTS=${NODE_EXTRA_CA_CERTS:-}
-unset NODE_EXTRA_CA_CERTS
-
-if [ "$form" = quick ]; then
+quick_run() {
+  prepare prepare --dev
+  # These need only the npm packages. On a fresh machine they end while the test tools are fetched.
+  aside checks static_checks
+  prepare_tools
   aside histories gate histories npm run --silent sim -- --seeds 6
   suite unit 1800 --config vitest.config.ts --project shared --project alone
   rejoin checks
   rejoin histories
-else
+}
+
+usual_run() {
+  prepare prepare --dev
+  aside checks static_checks
+  start_simulator 36
+  prepare_tools
   rejoin checks
   suite kernel 1800 --config vitest.config.ts --project kernel
   aside units units_beside_machine
-  on_virtual_machine
+  if_machines 'tests of IPVS' suite ipvs 1500 --config test/lab.config.ts kernel_units
   rejoin units
-  if [ "$form" = long ]; then start_simulator 400; else start_simulator 36; fi
-  with_mirrors
-  if [ "$form" = long ] && has_machines; then
-    suite machines 1500 --config test/lab.config.ts machines.test
-    suite small-server 2400 --config test/lab.config.ts small_server
-    if command -v qemu-system-aarch64 >/dev/null; then
-      suite arm64 3000 --config test/lab.config.ts arm64
-    else
-      skip 'tests on arm64' 'qemu-system-arm cannot be installed here'
-    fi
-  fi
-  lab_used=1
+  if_machines 'tests on the mixed lab' suite mixed-lab 1800 --config test/lab.config.ts main_job
   suite cluster 3600 --config test/cluster.config.ts
   on_newest_node
   await_simulator
-  if [ "$form" = long ]; then
-    SKEIN_LONG_TESTS=1 suite long-unit 1800 --config vitest.config.ts "${LONGER_UNITS[@]}"
-    # These files take hours on a busy machine. The limit only ends a run that hangs.
-    SKEIN_LONG_TESTS=1 suite force 28800 --config test/cluster.config.ts
-  fi
+}
+
+if [ "$form" = quick ]; then
+  quick_run
+elif [ "${#parts[@]}" -gt 0 ]; then
+  prepare_tools
+else
+  usual_run
+  [ "$form" != long ] || parts=("${LONG_PARTS[@]}")
 fi
+for part in "${parts[@]}"; do long_part "$part"; done
 
 sum_up

@@ -1,0 +1,45 @@
+# The parts of `test/run.sh long`. Each has an hour, and needs no other part. test/run.sh sources this file.
+# shellcheck shell=bash
+PART_SECONDS=3600
+LONG_PARTS=(units simulator-{1..2} raft networks load domains data upgrades compat install operator-{1..5}
+  kernels arm64 mirror-commands mirror-faults-{1..6})
+HISTORIES_OF_A_PART=200
+OPERATOR_SEEDS_OF_A_PART=4
+
+# Each of these takes the names of files, or the beginnings of their paths.
+long_suite() { SKEIN_LONG_TESTS=1 suite "$part" $PART_SECONDS --config "$@"; }
+on_daemons() { long_suite test/cluster.config.ts "$@"; }
+on_machines() { if_machines "$part" long_suite test/lab.config.ts "$@"; }
+
+long_part() {
+  local part=$1 number=${1##*-}
+  case $part in
+    units)
+      long_suite vitest.config.ts test/fuzz/fuzz.test.ts test/compose/agreement.test.ts test/loops/{,job_}census.test.ts \
+        worker/network/test/many_nodes.test.ts worker/proxy/test/ worker/backup/restore_data.test.ts \
+        daemon/api/containers/container_create.test.ts
+      ;;
+    simulator-*)
+      gate "$part" timeout $PART_SECONDS npm run --silent sim -- --from $((number * HISTORIES_OF_A_PART)) --seeds $HISTORIES_OF_A_PART
+      ;;
+    raft) on_daemons test/cluster/{force,force_members,kill9}.test.ts ;;
+    networks) on_daemons test/cluster/{encrypted,host_loss,host_shapes,names_under_load,network_chaos,propagation}.test.ts ;;
+    load) on_daemons test/cluster/{container_chaos,figures,no_drop}.test.ts ;;
+    domains) on_daemons test/cluster/{alerts,certificates,dns_challenge,domains,roles}.test.ts ;;
+    data) on_daemons test/cluster/{backup_disaster,backup_leader,backup_volumes,database,stack,stack_daily,volume_move}.test.ts ;;
+    upgrades) on_daemons test/cluster/upgrade/ ;;
+    compat) on_daemons test/compat/ ;;
+    install) on_daemons test/install/ ;;
+    operator-*)
+      local last=$((number * OPERATOR_SEEDS_OF_A_PART))
+      SKEIN_SEEDS=$(seq -s , $((last - OPERATOR_SEEDS_OF_A_PART + 1)) $last) on_daemons test/cluster/operator.test.ts
+      ;;
+    kernels) on_machines test/lab/{kernel_units,machines,small_server}.test.ts ;;
+    arm64)
+      command -v qemu-system-aarch64 >/dev/null || { skip arm64 'qemu-system-arm cannot be installed here'; return; }
+      on_machines test/lab/arm64.test.ts
+      ;;
+    mirror-commands) on_machines test/lab/mirror_commands.test.ts ;;
+    mirror-faults-*) SKEIN_SEEDS=$number on_machines test/lab/mirror_faults.test.ts ;;
+  esac
+}
