@@ -85,7 +85,7 @@ if [ "${1:-}" = --test ]; then
   ensure_packages fuse3 || say "fuse3 cannot be installed: the test of volume plugins will be skipped"
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
   deploy/haproxy-3.sh || say "Debian 13's HAProxy cannot be fetched: the proxy will be tested with one version"
-  deploy/debian-13.sh /var/cache/skein-test/ntfy ntfy || say "Debian 13's ntfy cannot be fetched: the long test of alerts will be skipped"
+  deploy/debian-13.sh /var/cache/skein-test/ntfy ntfy || say "Debian 13's ntfy cannot be fetched: the tests of real alerts will be skipped"
   deploy/debian-13.sh /var/cache/skein-test/acme acme.sh pebble || say "Debian 13's acme.sh and pebble cannot be fetched: their tests will be skipped"
   if [ ! -x /usr/sbin/knotd ]; then
     ensure_packages knot || say "knot cannot be installed: the tests of the DNS challenge will be skipped"

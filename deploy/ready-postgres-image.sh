@@ -31,5 +31,5 @@ libraries=$(chroot . busybox env LD_TRACE_LOADED_OBJECTS=1 "/$server" | grep -o 
 # shellcheck disable=SC2086
 chroot . busybox tar -chf small.tar "$(chroot . busybox which busybox)" bin/sh etc/passwd etc/group tmp "$server" $libraries \
   usr/share/postgresql/*/timezonesets "$DATA" 2>tar.log || { cat tar.log >&2; exit 1; }
-tar -rf small.tar postgres
+tar -rf small.tar --no-recursion postgres "$(readlink postgres)/lib"
 mv small.tar "$out"
