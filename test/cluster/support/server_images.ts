@@ -10,11 +10,9 @@ export const DATA_FOLDERS: Readonly<Record<ServerName, string>> = {
   redis: '/data',
 };
 
-export const POSTGRES_CHANGES: readonly string[] = [`VOLUME ${DATA_FOLDERS.postgres}`, 'STOPSIGNAL SIGINT'];
-
 /** As in the Dockerfiles of postgres:17, mariadb:10.11 and redis:7. The last two name no signal. */
 const OFFICIAL_CHANGES: Readonly<Record<ServerName, readonly string[]>> = {
-  postgres: [...POSTGRES_CHANGES, `ENV PGDATA=${DATA_FOLDERS.postgres}`],
+  postgres: [`VOLUME ${DATA_FOLDERS.postgres}`, 'STOPSIGNAL SIGINT', `ENV PGDATA=${DATA_FOLDERS.postgres}`],
   mariadb: [`VOLUME ${DATA_FOLDERS.mariadb}`],
   redis: [`VOLUME ${DATA_FOLDERS.redis}`, `WORKDIR ${DATA_FOLDERS.redis}`],
 };
