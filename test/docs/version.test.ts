@@ -8,7 +8,7 @@ import { ROOT } from '../rules/sources.ts';
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
 it('the programs, the changelog and the names of packages have one version', () => {
-  const newest = /^## (\S+)/m.exec(read('CHANGELOG.md'))?.[1];
+  const newest = /^## (\d\S+)/m.exec(read('CHANGELOG.md'))?.[1];
   const packages = ['README.md', 'docs/operating.md', 'docs/move-from-swarm.md'].flatMap(
     (page) => read(page).match(/(?<=skein[_-])\d+\.\d+\.\d+/g) ?? [],
   );
