@@ -9,6 +9,7 @@ const CLUSTER_TESTS = [
   'images',
   'ipv6_only',
   'names_under_load',
+  'network_features',
   'network_use',
   'overlay',
   'propagation',

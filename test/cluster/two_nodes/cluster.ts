@@ -1,8 +1,8 @@
 // The cluster that the files of this folder share. ../two_nodes.test.ts raises it.
 import { Cluster } from '../support/cluster.ts';
 import { containersOf, removeContainer } from '../support/containers.ts';
-import type { ServiceJson } from '../support/engine.ts';
 import { eventually } from '../support/eventually.ts';
+import { lab } from '../support/lab.ts';
 import type { NetworkJson } from '../support/truth/world.ts';
 
 const BUILT_IN_NETWORKS = ['bridge', 'docker_gwbridge', 'host', 'ingress', 'none'];
@@ -10,10 +10,19 @@ const REMOVAL_LIMIT_MS = 30_000;
 
 export const cluster = new Cluster({ managers: 1, workers: 1 });
 
-/** Frees the names, ports and subnets that a file has used. */
+async function idsOf(path: string): Promise<readonly string[]> {
+  return ((await cluster.on('h1').call('GET', path)) as readonly { ID: string }[]).map(({ ID }) => ID);
+}
+
+/** Frees the names, ports and subnets that a file has used, and takes back the privilege that some files allow. */
 export async function emptyCluster(): Promise<void> {
-  const services = (await cluster.on('h1').call('GET', '/services')) as readonly ServiceJson[];
-  await cluster.remove(...services.map(({ ID }) => ID));
+  await cluster.remove(...(await idsOf('/services')));
+  for (const path of ['/configs', '/secrets']) {
+    for (const id of await idsOf(path)) {
+      await cluster.on('h1').call('DELETE', `${path}/${id}`);
+    }
+  }
+  await lab.exec('h1', ['skein', 'swarm', 'update', '--deny-privilege', 'devices']);
   for (const host of cluster.hosts) {
     await eventually(`${host} has no container and no network`, REMOVAL_LIMIT_MS, async () => {
       for (const { Id } of await containersOf(host)) {

@@ -2,15 +2,16 @@
 // networks added to a service and taken away while the others go on, another ingress network.
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { run } from '../support/command.ts';
-import { eventually } from '../support/eventually.ts';
-import { type Host, runDirectoryOf } from '../support/lab.ts';
-import { proveNetworks } from '../support/network_truth.ts';
-import { service } from '../support/services.ts';
-import { askWeb, fetchText } from '../support/traffic.ts';
-import { cluster } from './cluster.ts';
+import { useCluster } from './support/cluster.ts';
+import { run } from './support/command.ts';
+import { eventually } from './support/eventually.ts';
+import { type Host, runDirectoryOf } from './support/lab.ts';
+import { proveNetworks } from './support/network_truth.ts';
+import { service } from './support/services.ts';
+import { askWeb, fetchText } from './support/traffic.ts';
 
 const PORT = 8070;
+const cluster = useCluster({ managers: 1, workers: 1 });
 
 type Spec = Record<string, unknown>;
 
