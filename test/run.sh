@@ -52,7 +52,8 @@ end_labs() {
 }
 
 finish() {
-  end_trees "${asides[@]}"
+  # shellcheck disable=SC2046
+  end_trees $(jobs -p)
   [ -z "$simulator" ] || kill -- "-$simulator" 2>/dev/null
   [ "$form" = quick ] || end_labs >/dev/null 2>&1
   rm -rf "$reports"
@@ -118,12 +119,6 @@ if_machines() {
   "${@:2}"
 }
 
-# The virtual machine has one processor. These tests take the others, and give way to it.
-units_beside_machine() {
-  renice -n 5 -p "$BASHPID" >/dev/null
-  suite unit 1800 --config vitest.config.ts --project shared --project alone --project heavy
-}
-
 prepare_tools() {
   prepare 'test tools' --test
   # Node.js reads extra certificates at every start, which takes up to 80 ms. Only tests that ask npm's registry need them.
@@ -149,11 +144,13 @@ usual_run() {
   prepare_tools
   rejoin checks
   suite kernel 1800 --config vitest.config.ts --project kernel
-  aside units units_beside_machine
+  # The next step's virtual machine has one processor, and these tests take the others.
+  aside units suite unit 1800 --config vitest.config.ts --project shared --project alone --project heavy
   if_machines 'tests of IPVS' suite ipvs 1500 --config test/lab.config.ts kernel_units
   rejoin units
   if_machines 'tests on the mixed lab' suite mixed-lab 1800 --config test/lab.config.ts main_job
-  suite cluster 3600 --config test/cluster.config.ts
+  # The tests together weigh as much as one of their daemons (deploy/lab-common.sh). With less, their clients starve.
+  SESSION_NICE=-10 suite cluster 3600 --config test/cluster.config.ts
   on_newest_node
   await_simulator
 }

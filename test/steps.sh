@@ -90,10 +90,14 @@ suite() {
 }
 
 # reported SECONDS REPORT ARGS…: vitest, to the terminal and into a report.
+# It gets a session of its own, with the nice value SESSION_NICE, because the kernel shares time between sessions first.
 reported() {
   local seconds=$1 report=$2
   shift 2
-  timeout --kill-after=30 "$seconds" npx vitest run "$@" --reporter=dot --reporter=json --outputFile.json="$report"
+  setsid sh -c '{ echo "$0" >/proc/self/autogroup; } 2>/dev/null; exec "$@"' "${SESSION_NICE:-0}" \
+    timeout --kill-after=30 "$seconds" npx vitest run "$@" --reporter=dot --reporter=json --outputFile.json="$report" &
+  # Unlike a command in the foreground, this wait ends at Ctrl-C.
+  wait $!
   local status=$?
   [ "$status" -ne "$TIMED_OUT" ] || printf '\nFAILED: the tests did not end within %s s\n' "$seconds"
   return "$status"

@@ -2,7 +2,7 @@
 const { SKEIN_LAB = 'skein', SKEIN_LAB_SUBNET = '10.99.0' } = process.env;
 
 /** Prefixes, because the names of interfaces are cut at their end. test/run.sh knows their form. */
-const PREFIXES = ['', 'b-', 'c-', 'd-', 'e-'];
+const PREFIXES = ['', 'b-', 'c-', 'd-'];
 
 export interface LabSettings {
   readonly SKEIN_LAB: string;
