@@ -11,8 +11,8 @@ const PRINT_PARTS = `. test/long_parts.sh
   suite() { echo "$1" "\${@:5}"; }; gate() { echo "$1"; }; if_machines() { "\${@:2}"; }; qemu-system-aarch64() { :; }
   for name in "\${LONG_PARTS[@]}"; do long_part "$name"; done`;
 const TESTS = '--include=*.test.ts cli daemon manager shared test worker';
-/** The first needs KVM, so only a person runs it. */
-const IN_NO_PART = ['test/lab/no_drop.test.ts', 'test/support/long_parts.test.ts'];
+/** This file, and two that run only with SKEIN_LAB_MACHINES=1 (docs/lab.md). */
+const IN_NO_PART = ['test/lab/no_drop.test.ts', 'test/lab/speed.test.ts', 'test/support/long_parts.test.ts'];
 
 it('each part runs one step, and each file with a long form is in a part', async () => {
   const steps = (await linesOf(PRINT_PARTS)).map((line) => line.split(' '));
