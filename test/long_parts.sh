@@ -1,12 +1,10 @@
 # The parts of `test/run.sh long`. Each has an hour, and needs no other part. test/run.sh sources this file.
 # shellcheck shell=bash
 PART_SECONDS=3600
-LONG_PARTS=(units simulator-{1..2} raft networks load domains data upgrades compat install operator-{1..5}
+LONG_PARTS=(units simulator raft networks load domains data upgrades compat install operator-{1..5}
   kernels arm64 mirror-commands mirror-faults-{1..6})
-HISTORIES_OF_A_PART=200
 OPERATOR_SEEDS_OF_A_PART=4
 
-# Each of these takes the names of files, or the beginnings of their paths.
 long_suite() { SKEIN_LONG_TESTS=1 suite "$part" $PART_SECONDS --config "$@"; }
 on_daemons() { long_suite test/cluster.config.ts "$@"; }
 on_machines() { if_machines "$part" long_suite test/lab.config.ts "$@"; }
@@ -19,9 +17,7 @@ long_part() {
         worker/network/test/many_nodes.test.ts worker/proxy/test/ worker/backup/restore_data.test.ts \
         daemon/api/containers/container_create.test.ts
       ;;
-    simulator-*)
-      gate "$part" timeout $PART_SECONDS npm run --silent sim -- --from $((number * HISTORIES_OF_A_PART)) --seeds $HISTORIES_OF_A_PART
-      ;;
+    simulator) gate simulator timeout --foreground $PART_SECONDS npm run --silent sim -- --from 13 --seeds 400 ;;
     raft) on_daemons test/cluster/{force,force_members,kill9}.test.ts ;;
     networks) on_daemons test/cluster/{encrypted,host_loss,host_shapes,names_under_load,network_chaos,propagation}.test.ts ;;
     load) on_daemons test/cluster/{container_chaos,figures,no_drop}.test.ts ;;

@@ -62,16 +62,16 @@ trap finish EXIT
 trap 'exit 130' INT TERM
 
 # The simulator has virtual time, and tests on real daemons mostly wait. So it takes the processor time that they leave.
-# start_simulator N runs its tests, and N histories of the whole control plane.
+# This runs its tests, and 36 histories of the whole control plane.
 # Its tests have the seeds 1 to 12, so those histories begin at 13. A long search is `npm run sim -- --seeds 20000`.
 start_simulator() {
   setsid chrt --idle 0 timeout --kill-after=30 6000 sh -c '
     # The kernel shares time between sessions first, whatever the class of their processes.
     echo 19 2>/dev/null >/proc/self/autogroup
-    reports=$1 seeds=$2
+    reports=$1
     npx vitest run --config test/sim.config.ts --reporter=dot --reporter=json --outputFile.json="$reports/sim.1.json"
     echo $? >"$reports/sim.status"
-    npm run --silent sim -- --from 13 --seeds "$seeds"' sh "$reports" "$1" >"$reports/sim.log" 2>&1 </dev/null &
+    npm run --silent sim -- --from 13 --seeds 36' sh "$reports" >"$reports/sim.log" 2>&1 </dev/null &
   simulator=$!
 }
 
@@ -140,7 +140,7 @@ quick_run() {
 usual_run() {
   prepare prepare --dev
   aside checks static_checks
-  start_simulator 36
+  start_simulator
   prepare_tools
   rejoin checks
   suite kernel 1800 --config vitest.config.ts --project kernel
