@@ -16,6 +16,7 @@ STATE=/var/lib/$NAME
 CACHE=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}/roots
 ADDRESS=10.0.0.${NUMBER:-1}
 BOOT_SECONDS=120
+END_SECONDS=60
 INSTALLED=systemd,systemd-sysv,ca-certificates,curl
 if [ -n "$NUMBER" ]; then
   INSTALLED+=,openssh-server,sudo,iproute2,iptables,jq
@@ -182,15 +183,20 @@ command_exec() {
 }
 
 command_down() {
-  local pid group
+  local pid group end
   [ -z "$NUMBER" ] || unplug
   # With its first process the kernel ends all others, and their mounts go with them.
   if pid=$(first_process); then
     kill -KILL "$pid"
     while [ -d "/proc/$pid" ]; do sleep 0.05; done
   fi
+  # unshare is in these groups too, and ends a moment after its child.
+  end=$((SECONDS + END_SECONDS))
   for group in $(parent_groups); do
-    [ ! -d "$group/$NAME" ] || find "$group/$NAME" -depth -type d -exec rmdir {} + 2>/dev/null || true
+    until [ ! -d "$group/$NAME" ] || find "$group/$NAME" -depth -type d -exec rmdir {} + 2>/dev/null; do
+      [ "$SECONDS" -lt "$end" ] || die "$group/$NAME is still in use after $END_SECONDS s"
+      sleep 0.1
+    done
   done
   rm -rf "$STATE"
 }
