@@ -15,7 +15,7 @@ import type { ManagerConfig } from '../shared/protocol/manager_process.ts';
 import { client } from '../shared/rpc/client.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { createIngressNetwork } from './allocator/ingress_network.ts';
-import { readBackup, replaceManagers, seedRaft } from './backup/restore.ts';
+import { readBackup, replaceManagers, seedRaft } from './data/backups/restore.ts';
 import { createCluster, firstManager, type NewCluster } from './ca/bootstrap.ts';
 import { certifyOneself } from './ca/own_certificate.ts';
 import { type MemberFile, readMember, writeMember } from './raft/member_file.ts';

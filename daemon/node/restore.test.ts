@@ -1,5 +1,5 @@
 // A node that restores a backup: one attempt at a time, and nothing left of a failed one. The manager process is
-// simulated. manager/backup tests what a manager makes of the file.
+// simulated. manager/data/backups tests what a manager makes of the file.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -12,7 +12,7 @@ import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../s
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { KEEPALIVE_TIMEOUT_MS } from '../../shared/rpc/limits.ts';
-import { forgetRemoved, removedVolumes } from '../homes/release.ts';
+import { forgetRemoved, removedVolumes } from '../data/homes/release.ts';
 import type { Store } from '../store/api.ts';
 import { AddressClaimWriter } from './claims/address_claim_writer.ts';
 import type { DispatcherDependencies } from './dispatcher_dependencies.ts';

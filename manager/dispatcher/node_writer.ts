@@ -11,8 +11,8 @@ import {
 import { same } from '../../shared/model/same.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { beginningOf } from '../../shared/text.ts';
-import { tieOf } from '../homes/claims.ts';
-import { isOnNode } from '../homes/records.ts';
+import { tieOf } from '../data/homes/claims.ts';
+import { isOnNode } from '../data/homes/records.ts';
 import type { ReadView, Store, WriteTransaction } from '../store/api.ts';
 import { firstBatch, inBatches, nodeWeight, taskWeight } from '../store/commit/weight.ts';
 import { managersKnowDomains } from '../store/routes.ts';

@@ -5,7 +5,7 @@ import type { Service, UpdateOrder } from '../../shared/model/service.ts';
 import { PASSING_WAIT, type Task } from '../../shared/model/task.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Forecast } from '../../shared/protocol/advice.ts';
-import { tieOf } from '../homes/claims.ts';
+import { tieOf } from '../data/homes/claims.ts';
 import { isUnassigned } from '../orchestrator/plan/instance.ts';
 import { newTask } from '../orchestrator/plan/new_task.ts';
 import type { DataSources, Wait } from '../scheduler/data_placement.ts';

@@ -2,7 +2,7 @@
 import { backupState } from '../../shared/api/backups.ts';
 import { mapped, type Sliced } from '../../shared/async/slices.ts';
 import { labelText, metric, type Series } from '../../shared/metrics/exposition.ts';
-import { dataBackup, leftOutOfService, localHomes } from '../backup/status/backups.ts';
+import { dataBackup, leftOutOfService, localHomes } from '../data/backup_status/backups.ts';
 import type { ReadView } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 

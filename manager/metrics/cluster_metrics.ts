@@ -7,7 +7,7 @@ import { TASK_STATES } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
 import { sourceOf } from '../../shared/task_data.ts';
 import { countTasks } from '../control/calls/services.ts';
-import { dataWaitOf } from '../advice/waiters.ts';
+import { dataWaitOf } from '../data/advice/waiters.ts';
 import type { ReplicatedStore } from '../store/store.ts';
 
 /** @param failures the failed tasks of each service */

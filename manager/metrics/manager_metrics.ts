@@ -8,7 +8,7 @@ import type { Id } from '../../shared/model/meta.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { ManagerMetricsService } from '../../shared/protocol/figures.ts';
 import type { Dispatcher } from '../dispatcher/dispatcher.ts';
-import { listMirrors } from '../mirrors/overview.ts';
+import { listMirrors } from '../data/mirrors/overview.ts';
 import type { RaftStatus } from '../raft/api.ts';
 import type { Commit } from '../store/api.ts';
 import type { ReplicatedStore } from '../store/store.ts';

@@ -6,9 +6,9 @@ import type { Service, ServiceSpec, UpdateState } from '../../shared/model/servi
 import type { Release } from '../../shared/model/stack.ts';
 import type { Task } from '../../shared/model/task.ts';
 import type { Moment } from '../../shared/api/overview.ts';
-import { replicaName, waitsBegunBy } from '../advice/waiters.ts';
+import { replicaName, waitsBegunBy } from '../data/advice/waiters.ts';
 import type { ReadView, StoreChange } from '../store/api.ts';
-import { mirrorTurns, turnWords } from '../advice/mirror_news.ts';
+import { mirrorTurns, turnWords } from '../data/advice/mirror_news.ts';
 import { imageName, MAX_TEXT_CHARACTERS, MAX_WAIT_CHARACTERS, nodeName } from './summaries.ts';
 
 export type Happening = Omit<Moment, 'Serial' | 'Time'>;

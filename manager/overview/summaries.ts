@@ -17,10 +17,10 @@ import type {
 } from '../../shared/api/overview.ts';
 import { countTasks } from '../control/calls/services.ts';
 import { isUpToDate } from '../control/calls/tasks.ts';
-import { dataWaitOf } from '../advice/waiters.ts';
+import { dataWaitOf } from '../data/advice/waiters.ts';
 import type { ReadView } from '../store/api.ts';
-import { backupsOfService, leftOutOfService } from '../backup/status/backups.ts';
-import { mirrorsOfService } from '../advice/mirror_news.ts';
+import { backupsOfService, leftOutOfService } from '../data/backup_status/backups.ts';
+import { mirrorsOfService } from '../data/advice/mirror_news.ts';
 
 const STACK_LABEL = 'com.docker.stack.namespace';
 /** Workers write the errors of tasks. A longer one is cut. */

@@ -1,10 +1,10 @@
 // The objects that one reader of the overview has yet to get. It holds ids, so a task that changes ten times is sent once.
 // Whole tables and services are read only as they are taken.
 import type { Id } from '../../shared/model/meta.ts';
-import { tasksOfTurnedNode } from '../advice/waiters.ts';
+import { tasksOfTurnedNode } from '../data/advice/waiters.ts';
 import type { Commit, Store, TableName } from '../store/api.ts';
 import { scanService } from '../store/task_scans.ts';
-import { servicesOfMirror } from '../advice/mirror_news.ts';
+import { servicesOfMirror } from '../data/advice/mirror_news.ts';
 
 const SHOWN = ['node', 'network', 'service', 'task'] as const;
 export type ShownTable = (typeof SHOWN)[number];

@@ -7,7 +7,7 @@ import type { Service } from '../../shared/model/service.ts';
 import type { Rollout, RolloutFault } from '../../shared/model/stack.ts';
 import { isServing, type Task } from '../../shared/model/task.ts';
 import { wantedReplicas } from '../../shared/model/wanted_replicas.ts';
-import type { HomeSources } from '../homes/whereabouts.ts';
+import type { HomeSources } from '../data/homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
 import { withMirrors } from './mirror_wait.ts';

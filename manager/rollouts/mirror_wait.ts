@@ -1,9 +1,9 @@
 // A change of a mirror stops services while their files are copied. So a service is not ready before that is over. Pure.
 import type { Service } from '../../shared/model/service.ts';
-import { unmetLabels } from '../advice/advice_mirrors.ts';
-import type { HomeSources } from '../homes/whereabouts.ts';
-import { labelledGroups } from '../mirrors/labels.ts';
-import { mirrorOf, openChangeOf } from '../mirrors/records.ts';
+import { unmetLabels } from '../data/advice/advice_mirrors.ts';
+import type { HomeSources } from '../data/homes/whereabouts.ts';
+import { labelledGroups } from '../data/mirrors/labels.ts';
+import { mirrorOf, openChangeOf } from '../data/homes/mirror_records.ts';
 import type { Standing } from './standing.ts';
 
 /** It does not wait for the copy to the second node, which may take hours and stops nothing. */

@@ -1,7 +1,7 @@
 // Decides where a task belongs whose folders have no home yet, from what the nodes have at their paths. Pure.
 import type { Task } from '../../shared/model/task.ts';
 import { dataUses } from '../../shared/task_data.ts';
-import { isSomewhere } from '../homes/destination.ts';
+import { isSomewhere } from '../data/homes/destination.ts';
 import {
   allows,
   constraintsOf,
@@ -9,7 +9,7 @@ import {
   type Site,
   siteOf,
   type Whereabouts,
-} from '../homes/whereabouts.ts';
+} from '../data/homes/whereabouts.ts';
 import type { ReadView } from '../store/api.ts';
 import type { Findings } from '../store/path_survey.ts';
 

@@ -3,7 +3,7 @@
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
-import { type Destination, destinationOf, FREE } from '../homes/destination.ts';
+import { type Destination, destinationOf, FREE } from '../data/homes/destination.ts';
 import { bindFilters } from './bind_filters.ts';
 import { DataPlacement, type DataSources, type Terms, type Wait } from './data_placement.ts';
 import { explain, type Filter, filtersFor, NO_NODE, refusal } from './filters.ts';

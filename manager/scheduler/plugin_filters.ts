@@ -7,7 +7,7 @@ import { suitsTask } from '../../shared/model/placement/processor.ts';
 import type { TaskSpec } from '../../shared/model/service.ts';
 import { pluginOf } from '../../shared/model/volumes/volume_options.ts';
 import { once } from '../../shared/once.ts';
-import { bindingCopies } from '../homes/records.ts';
+import { bindingCopies } from '../data/homes/records.ts';
 import type { DataSources } from './data_placement.ts';
 import { type Filter, onNodes } from './filters.ts';
 

@@ -6,8 +6,8 @@ import { isSameVersion } from '../../shared/model/rollout.ts';
 import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
 import type { Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
-import { wantsToRun } from '../homes/one_server.ts';
-import { hasStarted } from '../homes/records.ts';
+import { wantsToRun } from '../data/homes/one_server.ts';
+import { hasStarted } from '../data/homes/records.ts';
 import type { ReadView } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
 

@@ -1,13 +1,13 @@
 // Each way that skein advises is typed, and must do what it says: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
-import { planRestore } from '../../manager/backup/restore_plan.ts';
-import { backupStatus } from '../../manager/backup/status/backups.ts';
-import { beginMove } from '../../manager/data_moves/plan/move_steps.ts';
-import { stopUsers } from '../../manager/homes/release.ts';
-import { copyOn, putCopy } from '../../manager/homes/records.ts';
-import { dataWaitOf } from '../../manager/advice/waiters.ts';
-import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { planRestore } from '../../manager/data/backups/restore_plan.ts';
+import { backupStatus } from '../../manager/data/backup_status/backups.ts';
+import { beginMove } from '../../manager/data/move_plan/move_steps.ts';
+import { stopUsers } from '../../manager/data/homes/release.ts';
+import { copyOn, putCopy } from '../../manager/data/homes/records.ts';
+import { dataWaitOf } from '../../manager/data/advice/waiters.ts';
+import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type { Way } from '../../shared/protocol/data.ts';

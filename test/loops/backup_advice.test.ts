@@ -2,12 +2,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { checkData, waitCommands } from '../../shared/doctor/data_checks.ts';
-import { dataJobs } from '../../manager/backup/backup_plan.ts';
-import { noteRestore } from '../../manager/backup/records.ts';
-import { planRestore } from '../../manager/backup/restore_plan.ts';
-import { backupStatus } from '../../manager/backup/status/backups.ts';
-import { copyOn, putCopy } from '../../manager/homes/records.ts';
-import { dataWaitOf } from '../../manager/advice/waiters.ts';
+import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
+import { noteRestore } from '../../manager/data/backups/records.ts';
+import { planRestore } from '../../manager/data/backups/restore_plan.ts';
+import { backupStatus } from '../../manager/data/backup_status/backups.ts';
+import { copyOn, putCopy } from '../../manager/data/homes/records.ts';
+import { dataWaitOf } from '../../manager/data/advice/waiters.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { Way } from '../../shared/protocol/data.ts';
 import { node, serviceSpec } from '../support/objects.ts';

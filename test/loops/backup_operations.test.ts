@@ -1,10 +1,10 @@
 // Backups and restores as operations: who waits for whom, what a later attempt may do, and what a cancellation leaves. The
 // manager is real, and each test plays the leader's daemon.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { dataJobs } from '../../manager/backup/backup_plan.ts';
-import { BackupDrivers } from '../../manager/backup/drivers.ts';
-import { noteRestore } from '../../manager/backup/records.ts';
-import { BackupMaker, type BackupMakerDependencies } from '../../manager/backup/service.ts';
+import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
+import { BackupDrivers } from '../../manager/data/backups/drivers.ts';
+import { noteRestore } from '../../manager/data/backups/records.ts';
+import { BackupMaker, type BackupMakerDependencies } from '../../manager/data/backups/service.ts';
 import { OperationProgress } from '../../manager/operations/progress.ts';
 import { operationsIn } from '../../manager/operations/records.ts';
 import { OperationRunner } from '../../manager/operations/runner.ts';

@@ -2,11 +2,11 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
 import { checkBackups } from '../../shared/doctor/backup_checks.ts';
-import { dataJobs } from '../../manager/backup/backup_plan.ts';
-import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
-import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
-import { backupStatus } from '../../manager/backup/status/backups.ts';
-import { bindingCopies, forgetCopy, putCopy } from '../../manager/homes/records.ts';
+import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
+import { changeBackups, recordBackup } from '../../manager/data/backups/records.ts';
+import { commitRestore, planRestore } from '../../manager/data/backups/restore_plan.ts';
+import { backupStatus } from '../../manager/data/backup_status/backups.ts';
+import { bindingCopies, forgetCopy, putCopy } from '../../manager/data/homes/records.ts';
 import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
 import { inSlices } from '../../shared/async/slices.ts';
 import { systemClock } from '../../shared/clock.ts';

@@ -1,7 +1,7 @@
 // Moves of volumes beside everything else that people do: the real control API and loops, with simulated nodes.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { copiesOf } from '../../manager/homes/records.ts';
-import { forgetRemoved } from '../../manager/homes/release.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
+import { forgetRemoved } from '../../manager/data/homes/release.ts';
 import { beginOperation, getOperation, putOperation } from '../../manager/operations/records.ts';
 import type { OperationRunner } from '../../manager/operations/runner.ts';
 import { SkeinError } from '../../shared/errors.ts';

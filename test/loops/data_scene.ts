@@ -3,11 +3,11 @@
 import { EXIT_USAGE } from '../../cli/errors.ts';
 import { skein } from '../../cli/test/fake_daemon.ts';
 import { readSettings } from '../../daemon/api/backups/json.ts';
-import { dataJobs } from '../../manager/backup/backup_plan.ts';
-import { changeBackups, recordBackup } from '../../manager/backup/records.ts';
-import { commitRestore, planRestore } from '../../manager/backup/restore_plan.ts';
-import { copiesOf, putCopy } from '../../manager/homes/records.ts';
-import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
+import { changeBackups, recordBackup } from '../../manager/data/backups/records.ts';
+import { commitRestore, planRestore } from '../../manager/data/backups/restore_plan.ts';
+import { copiesOf, putCopy } from '../../manager/data/homes/records.ts';
+import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';

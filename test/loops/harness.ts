@@ -1,7 +1,7 @@
 // For tests: the real scheduler and orchestrator with a store in memory and a virtual clock. The allocator and the agents
 // are simulated. They do at once what the store asks.
-import { HomeKeeper } from '../../manager/homes/keeper.ts';
-import { noteStart } from '../../manager/homes/settle.ts';
+import { HomeKeeper } from '../../manager/data/homes/keeper.ts';
+import { noteStart } from '../../manager/data/homes/settle.ts';
 import type { LoopDependencies } from '../../manager/orchestrator/loops/loop_dependencies.ts';
 import { Orchestrator } from '../../manager/orchestrator/orchestrator.ts';
 import { Scheduler } from '../../manager/scheduler/scheduler.ts';

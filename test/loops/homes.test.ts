@@ -1,9 +1,9 @@
 // Data has a home: the real control API, orchestrator, scheduler and keeper, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { replaceManagers } from '../../manager/backup/restore.ts';
+import { replaceManagers } from '../../manager/data/backups/restore.ts';
 import { writeOrphans } from '../../manager/dispatcher/node_writer.ts';
-import { copiesOf } from '../../manager/homes/records.ts';
-import { forgetRemoved, releaseHome } from '../../manager/homes/release.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
+import { forgetRemoved, releaseHome } from '../../manager/data/homes/release.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { Node } from '../../shared/model/node.ts';

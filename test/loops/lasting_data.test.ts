@@ -1,7 +1,7 @@
 // The leader completes the stored specs of stacks with the volumes and hostnames that their tasks have.
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { keepingLasting } from '../../manager/homes/lasting.ts';
-import { copiesOf } from '../../manager/homes/records.ts';
+import { keepingLasting } from '../../manager/data/homes/lasting.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
 import { hostnameLabels, IMAGE_PATHS_LABEL } from '../../shared/api/stack_names.ts';
 import { taskContainerId } from '../../shared/ids.ts';
 import { unlistedVolumes } from '../../shared/image_volumes.ts';

@@ -1,14 +1,14 @@
 // The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as their agents would send them.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { replaceManagers } from '../../manager/backup/restore.ts';
-import { planRestore } from '../../manager/backup/restore_plan.ts';
-import { homeClaims } from '../../manager/homes/claims.ts';
-import { issueMark } from '../../manager/homes/marks.ts';
-import { changeHome } from '../../manager/homes/change_home.ts';
-import { copiesOf, copyOn, putCopy } from '../../manager/homes/records.ts';
-import { forgetRemoved, stopUsers } from '../../manager/homes/release.ts';
-import { nextTask } from '../../manager/homes/next_task.ts';
-import { siteOf, whereabouts } from '../../manager/homes/whereabouts.ts';
+import { replaceManagers } from '../../manager/data/backups/restore.ts';
+import { planRestore } from '../../manager/data/backups/restore_plan.ts';
+import { homeClaims } from '../../manager/data/homes/claims.ts';
+import { issueMark } from '../../manager/data/homes/marks.ts';
+import { changeHome } from '../../manager/data/homes/change_home.ts';
+import { copiesOf, copyOn, putCopy } from '../../manager/data/homes/records.ts';
+import { forgetRemoved, stopUsers } from '../../manager/data/homes/release.ts';
+import { nextTask } from '../../manager/data/homes/next_task.ts';
+import { siteOf, whereabouts } from '../../manager/data/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { type DataMark, isSameMark, type MarkOrder, type NodeMark } from '../../shared/model/volumes/mark.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';

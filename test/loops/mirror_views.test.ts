@@ -3,10 +3,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { clusterFindings } from '../../manager/alerts/cluster_findings.ts';
 import { sightingsOf } from '../../manager/alerts/sightings.ts';
-import { siteOf } from '../../manager/homes/whereabouts.ts';
+import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { mirrorMetrics } from '../../manager/metrics/mirror_metrics.ts';
-import { handOver } from '../../manager/mirrors/hand_over.ts';
-import { inNextEpoch, originAtHome, putMirror } from '../../manager/mirrors/records.ts';
+import { handOver } from '../../manager/data/mirrors/hand_over.ts';
+import { inNextEpoch, originAtHome, putMirror } from '../../manager/data/homes/mirror_records.ts';
 import { summarizeService } from '../../manager/overview/summaries.ts';
 import { Timeline } from '../../manager/overview/timeline.ts';
 import { withMirrors } from '../../manager/rollouts/mirror_wait.ts';

@@ -1,6 +1,6 @@
 // For tests: a runner of operations that drives only moves, with nodes that the test plays.
-import type { MoveDependencies } from '../../manager/data_moves/attempt.ts';
-import { MoveDriver } from '../../manager/data_moves/driver.ts';
+import type { MoveDependencies } from '../../manager/data/moves/attempt.ts';
+import { MoveDriver } from '../../manager/data/moves/driver.ts';
 import { OperationProgress } from '../../manager/operations/progress.ts';
 import { OperationRunner } from '../../manager/operations/runner.ts';
 import { silentLogger as log } from '../../shared/log.ts';

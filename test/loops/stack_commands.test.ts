@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkServices } from '../../shared/doctor/service_checks.ts';
 import { countTasks } from '../../manager/control/calls/services.ts';
 import { hostnamesOf } from '../../manager/dispatcher/views/task_hostname.ts';
-import { copiesOf } from '../../manager/homes/records.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
 import {
   DETACHED_KEPT_MS,
   DETACHED_LABEL,

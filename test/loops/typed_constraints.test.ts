@@ -1,6 +1,6 @@
 // Of all changes of constraints, only a typed one gives up a home: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { replaceManagers } from '../../manager/backup/restore.ts';
+import { replaceManagers } from '../../manager/data/backups/restore.ts';
 import { guardEarlierLeader } from '../../manager/control/earlier_leader.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { node, serviceSpec } from '../support/objects.ts';

@@ -4,17 +4,27 @@ import { importsOf } from './layering.ts';
 import { readSources, type SourceFile } from './sources.ts';
 
 /** Chains of imports that lead back to their first file. Imports of types count. */
-function circles(files: readonly SourceFile[]): string[] {
-  const unvisited = new Map(files.map((file) => [file.path, importsOf(file)]));
+function circles(files: readonly SourceFile[], unitOf = (path: string) => path): string[] {
+  const unvisited = new Map<string, Set<string>>();
+  for (const file of files) {
+    const unit = unitOf(file.path);
+    const imported = importsOf(file).map((name) => unitOf(posix.join(posix.dirname(file.path), name)));
+    unvisited.set(unit, new Set([...(unvisited.get(unit) ?? []), ...imported.filter((one) => one !== unit)]));
+  }
   const visit = (path: string, chain: readonly string[]): string[] => {
     if (chain.includes(path)) {
       return [[...chain.slice(chain.indexOf(path)), path].join(' > ')];
     }
-    const imports = unvisited.get(path) ?? [];
+    const imports = [...(unvisited.get(path) ?? [])];
     unvisited.delete(path);
-    return imports.flatMap((name) => visit(posix.join(posix.dirname(path), name), [...chain, path]));
+    return imports.flatMap((name) => visit(name, [...chain, path]));
   };
-  return files.flatMap(({ path }) => visit(path, []));
+  return files.flatMap(({ path }) => visit(unitOf(path), []));
+}
+
+/** A folder of the manager, or of its wing for data. */
+function folderOf(path: string): string {
+  return /^manager\/(?:data\/)?\w+(?=\/)/.exec(path)?.[0] ?? path;
 }
 
 describe('imports', () => {
@@ -27,6 +37,21 @@ describe('imports', () => {
     // The table of commands loads each on demand, and `skein top` runs other commands by that table.
     const files = readSources().filter(({ path }) => path !== 'cli/tree.ts' && !path.includes('/generated/'));
     expect(circles(files)).toEqual([]);
+  });
+
+  it('form no circle of folders through the wing for data', () => {
+    const files = readSources().filter(({ path }) => /^manager\/(?!.*(?:\.test\.ts|\/test\/))/.test(path));
+    expect(circles(files, folderOf).filter((chain) => chain.includes('manager/data/'))).toEqual([]);
+  });
+
+  it('would be found in a circle of folders', () => {
+    const files = [
+      { path: 'manager/data/homes/a.ts', text: "import { b } from '../moves/b.ts';" },
+      { path: 'manager/data/moves/c.ts', text: "import { d } from '../homes/d.ts';" },
+    ];
+    expect(circles(files, folderOf)).toEqual([
+      'manager/data/homes > manager/data/moves > manager/data/homes',
+    ]);
   });
 
   it('would be found in a circle of types', () => {

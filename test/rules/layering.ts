@@ -13,7 +13,7 @@ const GROUND = [
 /** Files that every part of the node's networking may use. */
 const NETWORK_WORDS = ['worker/network/api.ts', 'worker/network/errors.ts', 'worker/network/coalescer.ts'];
 
-/** The files of `manager/mirrors` that only decide. Its loops are closed to the other parts. */
+/** The files of `manager/data/mirrors` that only decide. Its loops are closed to the other parts. */
 const MIRROR_RULES = [
   'begin',
   'decide',
@@ -23,16 +23,16 @@ const MIRROR_RULES = [
   'next_record',
   'overview',
   'promote',
-  'records',
-].map((name) => `manager/mirrors/${name}.ts`);
+].map((name) => `manager/data/mirrors/${name}.ts`);
 
 /** The pure rules about users' data, which the manager's loops share. Each has a row that orders them. */
 const DATA_RULES = [
-  'manager/homes',
-  'manager/backup/status',
-  'manager/data_moves/plan',
+  'manager/data/homes',
+  'manager/data/backup_status',
+  'manager/data/move_plan',
   ...MIRROR_RULES,
-  'manager/advice',
+  'manager/data/words',
+  'manager/data/advice',
   'manager/operations/move_records.ts',
 ];
 
@@ -104,32 +104,31 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/raft': ['shared'],
   'manager/store': ['shared', 'manager/raft/api.ts'],
   'manager/operations': ['shared', 'manager/store'],
-  'manager/homes': [
+  'manager/data/homes': [
     'shared',
-    'manager/mirrors/records.ts',
     'manager/operations/move_records.ts',
+    'manager/operations/records.ts',
     'manager/store',
   ],
-  'manager/backup/status': ['shared', 'manager/homes', 'manager/store'],
-  'manager/advice/words': ['shared', 'manager/homes', 'manager/store'],
-  'manager/data_moves/plan': [
+  'manager/data/backup_status': ['shared', 'manager/data/homes', 'manager/store'],
+  'manager/data/words': ['shared', 'manager/data/homes', 'manager/store'],
+  'manager/data/move_plan': [
     'shared',
-    'manager/advice/words',
-    'manager/homes',
-    'manager/mirrors/records.ts',
+    'manager/data/words',
+    'manager/data/homes',
     'manager/operations',
     'manager/store',
   ],
-  'manager/mirrors': [
+  'manager/data/mirrors': [
     'shared',
     'manager/channels',
-    'manager/data_moves/plan',
-    'manager/homes',
+    'manager/data/move_plan',
+    'manager/data/homes',
     'manager/operations',
     'manager/store',
   ],
-  'manager/advice': ['shared', ...DATA_RULES, 'manager/operations/records.ts', 'manager/store'],
-  'manager/start_order': ['shared', 'manager/homes', 'manager/store'],
+  'manager/data/advice': ['shared', ...DATA_RULES, 'manager/operations/records.ts', 'manager/store'],
+  'manager/start_order': ['shared', 'manager/data/homes', 'manager/store'],
   'manager/stacks': ['shared', 'manager/store'],
   'manager/rollouts': [
     'shared',
@@ -152,12 +151,12 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/orchestrator': ['shared', ...DATA_RULES, 'manager/start_order', 'manager/store'],
   'manager/forecast': [
     'shared',
-    'manager/homes',
+    'manager/data/homes',
     'manager/start_order',
     'manager/orchestrator',
     'manager/scheduler',
   ],
-  'manager/dispatcher': ['shared', 'manager/certificates/served.ts', 'manager/homes', 'manager/store'],
+  'manager/dispatcher': ['shared', 'manager/certificates/served.ts', 'manager/data/homes', 'manager/store'],
   'manager/images': ['shared', 'manager/store'],
   'manager/logs': ['shared', 'manager/store'],
   'manager/figures': ['shared', 'manager/store'],
@@ -190,7 +189,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'manager/store',
   ],
   'manager/autolock': ['shared', 'manager/raft', 'manager/store'],
-  'manager/backup': [
+  'manager/data/backups': [
     'shared',
     'manager/access/warden.ts',
     'manager/alerts/records.ts',
@@ -201,7 +200,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'manager/raft',
     'manager/store',
   ],
-  'manager/data_moves': ['shared', 'manager/channels', ...DATA_RULES, 'manager/operations', 'manager/store'],
+  'manager/data/moves': ['shared', 'manager/channels', ...DATA_RULES, 'manager/operations', 'manager/store'],
   'manager/channels': ['shared'],
   'manager/hosts': ['shared', 'manager/dispatcher', 'manager/raft'],
   'manager/leader': ['shared', 'manager/raft'],

@@ -1,5 +1,5 @@
 // What lasts under Compose lasts in a stack: an image's volumes, and the hostname of a stateful replica. This completes a
-// wanted spec with those of the stored service, and says what they mean. manager/homes/lasting.ts completes stored specs. Pure.
+// wanted spec with those of the stored service, and says what they mean. manager/data/homes/lasting.ts completes stored specs. Pure.
 import { COMPOSE_LABEL } from '../../../shared/api/stack_labels.ts';
 import {
   hostnameLabels,

@@ -1,4 +1,4 @@
-// The calls that begin, list and cancel moves of volumes. `manager/data_moves` carries them out.
+// The calls that begin, list and cancel moves of volumes. `manager/data/moves` carries them out.
 import { SkeinError } from '../../../shared/errors.ts';
 import { newId } from '../../../shared/ids.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
@@ -17,16 +17,16 @@ import {
   sourceProblem,
   stopProblem,
   targetProblem,
-} from '../../data_moves/plan/move_plan.ts';
+} from '../../data/move_plan/move_plan.ts';
 import { activeMoveOf, activeMoves, isMove } from '../../operations/move_records.ts';
 import { asDataMove, type Move } from '../../operations/move_rows.ts';
 import { operationsIn, predecessorOf } from '../../operations/records.ts';
-import { beginMove, cancelMove } from '../../data_moves/plan/move_steps.ts';
-import { bindingCopies } from '../../homes/records.ts';
-import { recordsOn } from '../../homes/release.ts';
-import { replicaName } from '../../advice/waiters.ts';
-import { hostsText, listed } from '../../advice/words/waits.ts';
-import { type Site, siteOf } from '../../homes/whereabouts.ts';
+import { beginMove, cancelMove } from '../../data/move_plan/move_steps.ts';
+import { bindingCopies } from '../../data/homes/records.ts';
+import { recordsOn } from '../../data/homes/release.ts';
+import { replicaName } from '../../data/advice/waiters.ts';
+import { hostsText, listed } from '../../data/words/waits.ts';
+import { type Site, siteOf } from '../../data/homes/whereabouts.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner, ControlDependencies } from '../call_runner.ts';
 import { invalid, notSupported, precondition } from '../errors.ts';

@@ -4,8 +4,8 @@ import type { Network } from '../../../shared/model/networks/network.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { ClusterEvent } from '../../../shared/protocol/control.ts';
-import { replicaName, waitsBegunBy } from '../../advice/waiters.ts';
-import { mirrorTurns } from '../../advice/mirror_news.ts';
+import { replicaName, waitsBegunBy } from '../../data/advice/waiters.ts';
+import { mirrorTurns } from '../../data/advice/mirror_news.ts';
 import type { Commit, ReadView, Store, StoreChange } from '../../store/api.ts';
 import { eventsLost } from '../errors.ts';
 

@@ -1,4 +1,4 @@
-// The calls that make, change, end and list mirrors, and that promote a copy by hand. `manager/mirrors` does the work.
+// The calls that make, change, end and list mirrors, and that promote a copy by hand. `manager/data/mirrors` does the work.
 import { SkeinError } from '../../../shared/errors.ts';
 import { MIRROR_LABEL, type Mirror } from '../../../shared/model/volumes/mirror.ts';
 import { MIRROR_SIZE_RULE, parseMirrorSize } from '../../../shared/api/mirror_size.ts';
@@ -11,15 +11,15 @@ import type {
 } from '../../../shared/protocol/mirrors.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { shellWord } from '../../../shared/text.ts';
-import { cargoOf } from '../../data_moves/plan/move_plan.ts';
-import { type HomeSources, siteOf } from '../../homes/whereabouts.ts';
-import { beginEnd, beginMirror } from '../../mirrors/begin.ts';
-import { serves } from '../../mirrors/decide.ts';
-import { labelledBytes } from '../../mirrors/labels.ts';
-import type { MirrorWriter } from '../../mirrors/next_record.ts';
-import { listMirrors } from '../../mirrors/overview.ts';
-import { choosePromotion, promote, promotionQuestion } from '../../mirrors/promote.ts';
-import { ended, mirrorOf, putMirror } from '../../mirrors/records.ts';
+import { cargoOf } from '../../data/move_plan/move_plan.ts';
+import { type HomeSources, siteOf } from '../../data/homes/whereabouts.ts';
+import { beginEnd, beginMirror } from '../../data/mirrors/begin.ts';
+import { serves } from '../../data/mirrors/decide.ts';
+import { labelledBytes } from '../../data/mirrors/labels.ts';
+import type { MirrorWriter } from '../../data/mirrors/next_record.ts';
+import { listMirrors } from '../../data/mirrors/overview.ts';
+import { choosePromotion, promote, promotionQuestion } from '../../data/mirrors/promote.ts';
+import { ended, mirrorOf, putMirror } from '../../data/homes/mirror_records.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import type { CallRunner } from '../call_runner.ts';

@@ -8,7 +8,7 @@ import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Rebalance } from '../../../shared/model/service_progress.ts';
 import type { Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { beginSwaps } from '../../mirrors/begin.ts';
+import { beginSwaps } from '../../data/mirrors/begin.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner, PlacementAdvisor } from '../call_runner.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';

@@ -5,7 +5,7 @@ import { type Node, type NodeCounts, type NodeSpec, nodeCounts } from '../../../
 import { isTerminal } from '../../../shared/model/task.ts';
 import type { ControlService, ListRequest, Page, Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { releaseNode } from '../../homes/release.ts';
+import { releaseNode } from '../../data/homes/release.ts';
 import type { WriteTransaction } from '../../store/api.ts';
 import { neededFeature } from '../../store/newer_state.ts';
 import { clusterOf } from '../../store/the_cluster.ts';

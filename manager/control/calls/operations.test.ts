@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { harness } from '../../../test/support/control_harness.ts';
-import { beginMove } from '../../data_moves/plan/move_steps.ts';
+import { beginMove } from '../../data/move_plan/move_steps.ts';
 import { getOperation, putOperation } from '../../operations/records.ts';
 
 const ROUTE = {

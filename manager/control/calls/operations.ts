@@ -7,7 +7,7 @@ import type {
   OperationView,
 } from '../../../shared/protocol/operations.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import { cancelMove } from '../../data_moves/plan/move_steps.ts';
+import { cancelMove } from '../../data/move_plan/move_steps.ts';
 import { isMove } from '../../operations/move_records.ts';
 import type { OperationProgress } from '../../operations/progress.ts';
 import { getOperation, operationsIn, predecessorOf, putOperation } from '../../operations/records.ts';

@@ -5,7 +5,7 @@ import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { harness } from '../../../test/support/control_harness.ts';
 import { containerSpec, serviceSpec, task, taskSpec } from '../../../test/support/objects.ts';
-import { tieOf } from '../../homes/claims.ts';
+import { tieOf } from '../../data/homes/claims.ts';
 
 const REPORTED = { name: 'data', storage: 'shared', plugin: 'rclone', createdAt: 1, usedAt: 1 } as const;
 

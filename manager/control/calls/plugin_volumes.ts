@@ -6,8 +6,8 @@ import type { ServiceSpec } from '../../../shared/model/service.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import { pluginOf } from '../../../shared/model/volumes/volume_options.ts';
-import { bindingCopies } from '../../homes/records.ts';
-import type { HomeSources } from '../../homes/whereabouts.ts';
+import { bindingCopies } from '../../data/homes/records.ts';
+import type { HomeSources } from '../../data/homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 
 const PLACEHOLDER = /\{\{.*\}\}/;

@@ -4,16 +4,16 @@ import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../../store/api.ts';
-import { exclusionWays, waysText } from '../../advice/advice.ts';
-import type { AdviceSources } from '../../advice/advice_case.ts';
-import { homeClaims } from '../../homes/claims.ts';
-import { homesOf } from '../../homes/heirs.ts';
-import { managersKnowMarks } from '../../homes/marks.ts';
+import { exclusionWays, waysText } from '../../data/advice/advice.ts';
+import type { AdviceSources } from '../../data/advice/advice_case.ts';
+import { homeClaims } from '../../data/homes/claims.ts';
+import { homesOf } from '../../data/homes/heirs.ts';
+import { managersKnowMarks } from '../../data/homes/marks.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
-import { bindingCopies, writerOf } from '../../homes/records.ts';
-import { listed } from '../../advice/words/waits.ts';
-import { nextTask, nextTasks } from '../../homes/next_task.ts';
-import { allows, constraintsOf } from '../../homes/whereabouts.ts';
+import { bindingCopies, writerOf } from '../../data/homes/records.ts';
+import { listed } from '../../data/words/waits.ts';
+import { nextTask, nextTasks } from '../../data/homes/next_task.ts';
+import { allows, constraintsOf } from '../../data/homes/whereabouts.ts';
 
 /** @returns the changed service, which remembers the typed constraints that may send it away from its data */
 export function withTypedConstraints(

@@ -1,6 +1,6 @@
 // Refuses a change of a service, if constraints that nobody typed for it exclude the home of its data.
 import type { Service } from '../../../shared/model/service.ts';
-import type { AdviceSources } from '../../advice/advice_case.ts';
+import type { AdviceSources } from '../../data/advice/advice_case.ts';
 import { exclusionProblem } from './constraint_change.ts';
 import { precondition } from '../errors.ts';
 

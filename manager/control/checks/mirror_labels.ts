@@ -7,11 +7,11 @@ import { MIRROR_SIZE_RULE, parseMirrorSize, sizeByLabel } from '../../../shared/
 import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { planOfMount } from '../../../shared/model/volumes/volume_options.ts';
 import { labelFlag, sourceOf } from '../../../shared/task_data.ts';
-import { isSingle } from '../../homes/claims.ts';
-import type { Site } from '../../homes/whereabouts.ts';
-import { clusterProblem, nodesProblem, roomProblem } from '../../mirrors/fitness.ts';
-import { hasMirrorLabel } from '../../mirrors/labels.ts';
-import { endsOf } from '../../mirrors/records.ts';
+import { isSingle } from '../../data/homes/claims.ts';
+import type { Site } from '../../data/homes/whereabouts.ts';
+import { clusterProblem, nodesProblem, roomProblem } from '../../data/mirrors/fitness.ts';
+import { hasMirrorLabel } from '../../data/mirrors/labels.ts';
+import { endsOf } from '../../data/homes/mirror_records.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { MirrorReports } from '../../store/mirror_reports.ts';
 import { clusterOf } from '../../store/the_cluster.ts';

@@ -7,8 +7,8 @@ import { same } from '../../../shared/model/same.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import { pluginOf, type VolumeOptions } from '../../../shared/model/volumes/volume_options.ts';
-import { hasStarted } from '../../homes/records.ts';
-import type { HomeSources } from '../../homes/whereabouts.ts';
+import { hasStarted } from '../../data/homes/records.ts';
+import type { HomeSources } from '../../data/homes/whereabouts.ts';
 import { precondition } from '../errors.ts';
 
 /** What a mount tells a plugin to create. */

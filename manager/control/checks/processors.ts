@@ -8,10 +8,10 @@ import { canRun, processorName, processorOf, suitsTask } from '../../../shared/m
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
-import { homeClaims } from '../../homes/claims.ts';
-import { homesOf } from '../../homes/heirs.ts';
-import { nextTasks } from '../../homes/next_task.ts';
-import { siteOf } from '../../homes/whereabouts.ts';
+import { homeClaims } from '../../data/homes/claims.ts';
+import { homesOf } from '../../data/homes/heirs.ts';
+import { nextTasks } from '../../data/homes/next_task.ts';
+import { siteOf } from '../../data/homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 import { precondition } from '../errors.ts';
 

@@ -4,9 +4,9 @@ import type { Mount } from '../../../shared/model/container.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import { LOCAL_DRIVER, pluginOf } from '../../../shared/model/volumes/volume_options.ts';
-import { hostsText } from '../../advice/words/waits.ts';
-import { bindingCopies, hasStarted } from '../../homes/records.ts';
-import type { HomeSources } from '../../homes/whereabouts.ts';
+import { hostsText } from '../../data/words/waits.ts';
+import { bindingCopies, hasStarted } from '../../data/homes/records.ts';
+import type { HomeSources } from '../../data/homes/whereabouts.ts';
 import { precondition } from '../errors.ts';
 
 interface Owner {

@@ -7,7 +7,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
-import { isSingle } from '../../homes/claims.ts';
+import { isSingle } from '../../data/homes/claims.ts';
 import type { ReadView } from '../../store/api.ts';
 import { groupInstances, type Instance } from '../plan/instance.ts';
 import { healBesideMove, moveContext } from '../plan/moves.ts';

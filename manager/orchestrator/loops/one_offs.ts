@@ -1,7 +1,7 @@
 // Removes one-off commands whose client has gone, detached ones that have ended, and the secrets and configs that were made for them.
 import { DETACHED_KEPT_MS, DETACHED_LABEL, isOneOff, ONE_OFF_LEASE_MS } from '../../../shared/api/one_off.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { hasStarted } from '../../homes/records.ts';
+import { hasStarted } from '../../data/homes/records.ts';
 import type { ReadView, StoreChange } from '../../store/api.ts';
 import type { DueWork } from '../../store/loops/due_loop.ts';
 import type { LoopDependencies } from './loop_dependencies.ts';

@@ -3,7 +3,7 @@
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
-import { type Tie, type TieLookup, tieOf } from '../../homes/claims.ts';
+import { type Tie, type TieLookup, tieOf } from '../../data/homes/claims.ts';
 import type { ReadView } from '../../store/api.ts';
 import { isUnassigned, mustLeave, type NodeLookup } from './instance.ts';
 

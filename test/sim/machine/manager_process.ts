@@ -47,7 +47,7 @@ import type { Place } from '../network/network.ts';
 import type { Caller, Rpc } from '../network/rpc.ts';
 import type { Transfers } from '../network/transfers.ts';
 import type { Scope, SimulatedAlerting } from '../world.ts';
-import type { MoveDependencies } from '../../../manager/data_moves/attempt.ts';
+import type { MoveDependencies } from '../../../manager/data/moves/attempt.ts';
 
 /** So the switch comes in the middle of a history, if its nodes list their features. */
 const COMPACT_LOG_TASKS = 6;

@@ -1,6 +1,6 @@
 // The end of a mirror's history. All faults are over, and the mirror must become current. Then one host dies for good, and a
 // task must serve again.
-import { openChanges } from '../../../manager/mirrors/records.ts';
+import { openChanges } from '../../../manager/data/homes/mirror_records.ts';
 import { Violation } from '../world.ts';
 import type { MirrorDay } from './day.ts';
 import type { Servers } from './servers.ts';

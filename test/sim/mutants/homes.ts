@@ -1,7 +1,7 @@
 // Defects that lose data, at least one for each rule of data. The operator's histories show them.
-import { BackupMaker } from '../../../manager/backup/service.ts';
+import { BackupMaker } from '../../../manager/data/backups/service.ts';
 import { ServiceCalls } from '../../../manager/control/calls/services.ts';
-import { MoveAttempt } from '../../../manager/data_moves/attempt.ts';
+import { MoveAttempt } from '../../../manager/data/moves/attempt.ts';
 import { ServiceLoop } from '../../../manager/orchestrator/loops/service_loop.ts';
 import type { ReadView, TableName, Tables } from '../../../manager/store/api.ts';
 import { Transaction } from '../../../manager/store/commit/transaction.ts';

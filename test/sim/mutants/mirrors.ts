@@ -1,5 +1,5 @@
 // Defects in the leader's and the nodes' parts of a mirror. Each brings the few steps that show it.
-import { MirrorKeeper } from '../../../manager/mirrors/keeper.ts';
+import { MirrorKeeper } from '../../../manager/data/mirrors/keeper.ts';
 import type { WriteTransaction } from '../../../manager/store/api.ts';
 import type { DiskOrder, DiskReport } from '../../../shared/protocol/mirrors.ts';
 import type { Kept } from '../../../worker/volume/mirror/api.ts';

@@ -1,6 +1,6 @@
 // Follows the advice that skein prints for a task that waits: the first way that can be taken, by typing its commands.
 import { parseArgs } from 'node:util';
-import { type DataWait, dataWaitOf } from '../../../manager/advice/waiters.ts';
+import { type DataWait, dataWaitOf } from '../../../manager/data/advice/waiters.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import { Violation } from '../world.ts';

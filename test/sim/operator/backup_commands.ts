@@ -3,8 +3,8 @@
 import { requestJournal } from '../../../daemon/backup/journal.ts';
 import type { BackupNode } from '../../../daemon/backup/run.ts';
 import { doAttempt, doWork, runOf, type WorkDependencies } from '../../../daemon/backup/work.ts';
-import { BackupMaker } from '../../../manager/backup/service.ts';
-import { openWork } from '../../../manager/backup/turns.ts';
+import { BackupMaker } from '../../../manager/data/backups/service.ts';
+import { openWork } from '../../../manager/data/backups/turns.ts';
 import { operationsIn } from '../../../manager/operations/records.ts';
 import { clusterOf } from '../../../manager/store/the_cluster.ts';
 import { raftProxy } from '../../../manager/raft_proxy.ts';

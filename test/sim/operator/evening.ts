@@ -2,7 +2,7 @@
 // in place, its task must then run without a person.
 import type { ReadView } from '../../../manager/store/api.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
-import { allows, siteOf } from '../../../manager/homes/whereabouts.ts';
+import { allows, siteOf } from '../../../manager/data/homes/whereabouts.ts';
 import { Violation } from '../world.ts';
 import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf, servicesOf } from './applications.ts';

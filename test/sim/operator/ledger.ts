@@ -1,6 +1,6 @@
 // The rows that clients were promised, and the checks that servers have them. It looks at disks and containers, and asks
 // the store only which tasks a person's command has ended. It knows nothing of marks or homes.
-import { copyOn } from '../../../manager/homes/records.ts';
+import { copyOn } from '../../../manager/data/homes/records.ts';
 import { changedOperation } from '../../../manager/operations/records.ts';
 import type { Commit, ReadView } from '../../../manager/store/api.ts';
 import type { Id } from '../../../shared/model/meta.ts';

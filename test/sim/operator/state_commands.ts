@@ -1,5 +1,5 @@
 // `swarm backup`, and `swarm restore` of that older state after the loss of all managers.
-import { replaceManagers } from '../../../manager/backup/restore.ts';
+import { replaceManagers } from '../../../manager/data/backups/restore.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { joinedNode } from '../fleet.ts';
 import type { Files } from '../machine/data_disk.ts';

@@ -1,0 +1,207 @@
+// Shows the mirrors to operators: their state, and what would need a person if the home died now. Pure.
+import { binarySize } from '../../../shared/formats/units.ts';
+import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
+import { FIRST_MIRROR_PORT, type Mirror } from '../../../shared/model/volumes/mirror.ts';
+import type { DiskReport, ListedMirror, MirrorFacts, MirrorRisk } from '../../../shared/protocol/mirrors.ts';
+import { shellWord } from '../../../shared/text.ts';
+import { cargoOf } from '../move_plan/move_plan.ts';
+import type { HomeSources } from '../homes/whereabouts.ts';
+import { hasEveryWrite, PROMOTE_AFTER_MS, serves } from './decide.ts';
+import { chooseMirrorNode, clusterProblem } from './fitness.ts';
+import { handOverProblem } from './hand_over.ts';
+import { isHeld, openChangeOf, reportOf } from '../homes/mirror_records.ts';
+
+/** A copy that has not advanced for so long is a fault. */
+const STALL_MS = 120_000;
+/** A new leader has heard each node that is up by then. */
+const FIRST_ANSWER_MS = 5_000;
+const SHOW_DATA = 'skein volume ls --cluster';
+const SHOW_NODES = 'skein node ls';
+
+/** A mirror with the fresh reports of its nodes. A new epoch does not stop a home that serves, so older ones count here. */
+interface Seen extends HomeSources {
+  readonly record: Mirror;
+  /** One of its volumes, for a command. */
+  readonly word: string;
+  readonly own: DiskReport | undefined;
+  readonly other: DiskReport | undefined;
+}
+
+export function listMirrors(sources: HomeSources): readonly ListedMirror[] {
+  return [...sources.view.all('mirror')]
+    .filter(({ state }) => state !== 'ended')
+    .map((record) => listed(seen(sources, record)));
+}
+
+export function mirrorFacts(sources: HomeSources, record: Mirror): MirrorFacts {
+  const { id, state, sizeBytes, isLabelled, behindSince, home } = record;
+  const report = sources.places.mirrors.disk(home.nodeId, id);
+  const isCopying = state === 'copying' && report?.link === 'connected';
+  return {
+    id,
+    state,
+    sizeBytes,
+    leftBytes: isCopying ? report.leftBytes : record.wasCurrent ? 0 : sizeBytes,
+    isLabelled,
+    // While they part, nobody acknowledges a write.
+    ...(behindSince !== undefined && !record.wasCurrent && { behindSince }),
+  };
+}
+
+function seen({ view, places }: HomeSources, record: Mirror): Seen {
+  const { id, names, home, mirror } = record;
+  return {
+    view,
+    places,
+    record,
+    word: shellWord(names[0] ?? ''),
+    own: places.mirrors.disk(home.nodeId, id),
+    other: mirror && places.mirrors.disk(mirror.nodeId, id),
+  };
+}
+
+function listed(on: Seen): ListedMirror {
+  const { record, own } = on;
+  const { names, home, mirror } = record;
+  const risk = riskOf(on);
+  return {
+    ...mirrorFacts(on, record),
+    names,
+    port: FIRST_MIRROR_PORT + record.number,
+    homeId: home.nodeId,
+    home: home.hostname,
+    mirrorId: mirror?.nodeId ?? '',
+    mirror: mirror?.hostname ?? '',
+    isServing: own === undefined ? servesUnheard(on) : serves(own) && own.isOpen,
+    ...(risk && { risk }),
+  };
+}
+
+/** Only the home's skeind is silent. Its kernel still sends the writes. */
+function servesUnheard({ other }: Seen): boolean {
+  return other?.link === 'connected' && other.isPeerPrimary;
+}
+
+function lasting(text: string, command = SHOW_DATA): MirrorRisk {
+  return { text, command, isPassing: false };
+}
+
+function passing(text: string, command = SHOW_DATA): MirrorRisk {
+  return { text, command, isPassing: true };
+}
+
+function riskOf(on: Seen): MirrorRisk | undefined {
+  const { places, record, word, own } = on;
+  const { home, mirror } = record;
+  const isAwaited = ({ nodeId }: MoveEnd) =>
+    !places.mirrors.hasAnswered(nodeId) && places.mirrors.silentMs(nodeId) < FIRST_ANSWER_MS;
+  const awaited = [home, mirror].find((end) => end !== undefined && isAwaited(end));
+  if (awaited !== undefined) {
+    return passing(`the leader has yet to hear from ${awaited.hostname}`);
+  }
+  if (record.state === 'unknown') {
+    return lasting(
+      `skein does not know which copy is the newest. Bring back both nodes, or go on with one copy by \`skein volume promote ${word}\`, or give up both by \`skein volume mirror --off --force ${word}\``,
+    );
+  }
+  if (own?.problem) {
+    return lasting(`its home ${home.hostname} reports an error: ${own.problem}`);
+  }
+  const change = openChangeOf(on.view, record.id);
+  const changing = change && passing('it is being changed', `skein operation follow ${change.id}`);
+  if (changing !== undefined && record.isNew) {
+    return changing;
+  }
+  if (own === undefined || own.disk === 'failed') {
+    return lostHomeRisk(on);
+  }
+  if (!serves(own) || !own.isOpen) {
+    return linkRisk(on) ?? lasting(`its home ${home.hostname} has not opened the disk yet`);
+  }
+  return changing !== undefined && change?.mirror.phase !== 'syncing'
+    ? changing
+    : (linkRisk(on) ?? copyRisk(on));
+}
+
+function lostHomeRisk(on: Seen): MirrorRisk {
+  const { view, places, record, word, own, other } = on;
+  const { home, mirror } = record;
+  if (own === undefined && servesUnheard(on)) {
+    return lasting(
+      `skeind on its home ${home.hostname} does not answer, but the host runs and writes. If that lasts, start skeind there`,
+      SHOW_NODES,
+    );
+  }
+  const [fact, cure] =
+    own === undefined
+      ? [`its home ${home.hostname} does not answer`, 'Bring it back']
+      : [`the disk of its home ${home.hostname} has failed`, 'Mend the disk'];
+  if (mirror === undefined || (other?.disk !== 'whole' && other?.disk !== 'sound')) {
+    return lasting(`${fact}, and no other node answers with a whole copy. ${cure}`, SHOW_NODES);
+  }
+  const isComplete =
+    record.state === 'current' || hasEveryWrite(record, reportOf(places.mirrors, record, mirror));
+  const obstacle = handOverProblem(view, record);
+  if (isComplete) {
+    return obstacle === undefined
+      ? lasting(`${fact}. ${mirror.hostname} takes over within ${PROMOTE_AFTER_MS / 1_000} seconds`)
+      : lasting(`${fact}, and ${mirror.hostname} cannot take over, because ${obstacle}`, SHOW_NODES);
+  }
+  return lasting(
+    `${fact}, and the copy on ${mirror.hostname} may lack writes. ${cure}, or go on with that copy by \`skein volume promote ${word}\``,
+    SHOW_NODES,
+  );
+}
+
+/** Why writes do not reach a second node. */
+function linkRisk(on: Seen): MirrorRisk | undefined {
+  const { view, record, word, own, other } = on;
+  const { home, mirror } = record;
+  if (mirror === undefined) {
+    const choice = chooseMirrorNode(on, record, cargoOf(view, record.names, home.nodeId));
+    return typeof choice === 'string'
+      ? lasting(`no node can keep the second copy, because ${choice}`, SHOW_NODES)
+      : passing(`its copy to ${choice.hostname} is about to begin`);
+  }
+  if (other === undefined) {
+    const way = serves(own)
+      ? `choose another node by \`skein volume mirror --node NODE ${word}\``
+      : `go on with the copy on ${home.hostname} by \`skein volume promote ${word}\``;
+    return lasting(
+      `its second node ${mirror.hostname} does not answer. Bring it back, or ${way}`,
+      SHOW_NODES,
+    );
+  }
+  if (other.problem) {
+    return lasting(`its second node ${mirror.hostname} reports an error: ${other.problem}`);
+  }
+  if (other.disk === 'failed') {
+    return lasting(
+      `the disk of its second node ${mirror.hostname} has failed. Mend it, or choose another node by \`skein volume mirror --node NODE ${word}\``,
+    );
+  }
+  return own?.link === 'connected'
+    ? undefined
+    : lasting(
+        `${home.hostname} and ${mirror.hostname} have no link. If that lasts, let ESP (IP protocol 50) and TCP port ${FIRST_MIRROR_PORT + record.number} pass between them`,
+      );
+}
+
+/** The link stands. */
+function copyRisk({ view, places, record, word, own }: Seen): MirrorRisk | undefined {
+  const { id, state, names, home, mirror } = record;
+  if (state !== 'current') {
+    const left = `${mirror?.hostname} still lacks ${binarySize(own?.leftBytes ?? 0)}`;
+    return places.mirrors.stillMs(home.nodeId, id) < STALL_MS
+      ? passing(`${left}, and the copy advances`)
+      : lasting(`${left}, and the copy does not advance. Check the disks and the network of both nodes`);
+  }
+  const obstacle = handOverProblem(view, record) ?? clusterProblem(view);
+  const isWhole = cargoOf(view, names, home.nodeId).names.every((name) => isHeld(view, record, name));
+  return obstacle === undefined
+    ? undefined
+    : lasting(
+        `${mirror?.hostname} could not take over, because ${obstacle}`,
+        isWhole ? SHOW_NODES : `skein volume mirror ${word}`,
+      );
+}
