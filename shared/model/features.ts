@@ -78,6 +78,8 @@ const FEATURES = [
   'image-copies',
   // Records of mirrors. A node that lists it takes orders for their disks, if it has DRBD.
   'mirrors',
+  // Marks that count, databases that a node has seen, data that a service has left, and the choice of a copy.
+  'data-rules',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];
