@@ -106,6 +106,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     proposer: raft,
     codec: storeCodec,
     clock,
+    log: log.child({ part: 'store' }),
     defer: dependencies.defer,
   });
   const { identity, moveSteps, mirrorSteps, takeDoubt } = dependencies;

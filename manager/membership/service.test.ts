@@ -11,7 +11,7 @@ import { memoryStore } from '../../test/support/memory_store.ts';
 import { cluster as clusterObject, node } from '../../test/support/objects.ts';
 import { waitingForLeader } from '../leader/leader_wait.ts';
 import { TestCluster, until } from '../raft/test/cluster.ts';
-import { putCopy } from '../data/homes/records.ts';
+import { putCopy } from '../../test/support/put_copy.ts';
 import { MembershipService } from './service.ts';
 
 let cluster: TestCluster;

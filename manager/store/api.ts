@@ -70,6 +70,8 @@ export interface WriteTransaction extends ReadView {
   create<T extends TableName>(table: T, object: Tables[T]): void;
   update<T extends TableName>(table: T, object: Tables[T]): void;
   remove(table: TableName, id: Id): void;
+  /** The line reaches the leader's log only if the transaction commits. */
+  log(fields: object, message: string): void;
 }
 
 export type StoreChange = {

@@ -2,6 +2,7 @@
 // informs watchers. It is the state machine of raft. It knows no byte format, network or disk.
 import type { Clock } from '../../shared/clock.ts';
 import { assert } from '../../shared/errors.ts';
+import type { Logger } from '../../shared/log.ts';
 import { Tally } from '../../shared/metrics/tally.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { TaskState } from '../../shared/model/task.ts';
@@ -30,6 +31,8 @@ export interface StoreDependencies {
   readonly proposer: Proposer;
   readonly codec: StoreCodec;
   readonly clock: Clock;
+  /** Gets the lines of committed transactions. */
+  readonly log?: Logger;
   /** Runs a callback in a later turn of the event loop; absent: in this turn. */
   readonly defer?: ((callback: () => void) => void) | undefined;
 }

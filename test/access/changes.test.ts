@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { guardedTransaction } from '../../manager/access/guarded_transaction.ts';
 import { wardenOf } from '../../manager/access/warden.ts';
-import { putCopy } from '../../manager/data/homes/records.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { SELF } from '../support/api/api_bed.ts';
 import { node } from '../support/objects.ts';

@@ -20,7 +20,8 @@ import { BackupMaker, type BackupMakerDependencies } from '../../manager/data/ba
 import { backupStatus } from '../../manager/data/backup_status/backups.ts';
 import { putOperation, removeOperation } from '../../manager/operations/records.ts';
 import { beginMove } from '../../manager/data/move_plan/move_steps.ts';
-import { copiesOf, putCopy } from '../../manager/data/homes/records.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { clusterOf } from '../../manager/store/the_cluster.ts';
 import { Fields } from '../../shared/json_fields.ts';
 import { NEW_BACKUP, type RestoreDetails } from '../../shared/model/volumes/backup_work.ts';

@@ -4,8 +4,9 @@ import { replaceManagers } from '../../manager/data/backups/restore.ts';
 import { planRestore } from '../../manager/data/backups/restore_plan.ts';
 import { homeClaims } from '../../manager/data/homes/claims.ts';
 import { issueMark } from '../../manager/data/homes/marks.ts';
-import { changeHome } from '../../manager/data/homes/change_home.ts';
-import { copiesOf, copyOn, putCopy } from '../../manager/data/homes/records.ts';
+import { settleArrival } from '../../manager/data/homes/arrival.ts';
+import { copiesOf, copyOn } from '../../manager/data/homes/records.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { forgetRemoved, stopUsers } from '../../manager/data/homes/release.ts';
 import { nextTask } from '../../manager/data/homes/next_task.ts';
 import { siteOf, whereabouts } from '../../manager/data/homes/whereabouts.ts';
@@ -212,7 +213,7 @@ describe('a home with a mark', () => {
   it('gives no generation twice, although the newest was removed', async () => {
     await loops.store.update((tx) => {
       stopUsers(tx, ['data'], home);
-      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other));
+      settleArrival({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other));
     });
     await pass();
     const second = markAt(other);
@@ -226,7 +227,7 @@ describe('a home with a mark', () => {
     const removed = later(first);
     await register(other, removed, 'removed');
     await loops.store.update((tx) =>
-      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other)),
+      settleArrival({ tx, places: loops.volumes }, 'data', home, siteOf(tx, other)),
     );
     expect(markAt(other)).toEqual(afterOf(removed));
   });
@@ -243,7 +244,7 @@ describe('a home with a mark', () => {
   it('lets a person choose between a restore and an unknown copy of the same generation', async () => {
     await register(home, first, 'left');
     await loops.store.update((tx) =>
-      changeHome({ tx, places: loops.volumes }, 'data', home, siteOf(tx, home)),
+      settleArrival({ tx, places: loops.volumes }, 'data', home, siteOf(tx, home)),
     );
     await register(other, later(first));
     expect(copies()).toEqual({ [home]: 'home', [other]: 'home' });

@@ -1,7 +1,8 @@
 // One database, one server: the real control API and loops, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkSharing } from '../../shared/doctor/sharing_checks.ts';
-import { copiesOf, putCopy } from '../../manager/data/homes/records.ts';
+import { copiesOf } from '../../manager/data/homes/records.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { IMAGE_VOLUME_LABEL } from '../../shared/api/stack_names.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';

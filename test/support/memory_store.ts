@@ -1,6 +1,7 @@
 // For tests: the real store with a proposer that commits every entry one microtask later, without raft.
 import { SkeinError } from '../../shared/errors.ts';
 import { type Clock, systemClock } from '../../shared/clock.ts';
+import type { Logger } from '../../shared/log.ts';
 import type { StoreCodec } from '../../manager/store/codec.ts';
 import { ReplicatedStore } from '../../manager/store/store.ts';
 import { storeCodec } from '../../shared/wire/objects/store.ts';
@@ -8,6 +9,7 @@ import { storeCodec } from '../../shared/wire/objects/store.ts';
 export interface MemoryStoreOptions {
   readonly clock?: Clock;
   readonly codec?: StoreCodec;
+  readonly log?: Logger;
   /** Sees each entry before it is applied. */
   readonly observe?: (index: number, data: Uint8Array) => void;
 }
@@ -19,6 +21,7 @@ export function memoryStore(options: MemoryStoreOptions = {}): ReplicatedStore {
   const store: ReplicatedStore = new ReplicatedStore({
     clock: options.clock ?? systemClock,
     codec: options.codec ?? storeCodec,
+    ...(options.log && { log: options.log }),
     proposer: {
       basis: () => lost,
       propose: async (data, basis) => {

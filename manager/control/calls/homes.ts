@@ -24,7 +24,8 @@ import { withAdvice } from '../../data/advice/advised_copies.ts';
 import { absenceOf, inventory, replicasOf } from '../../data/advice/inventory.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
 import { outlook } from '../../data/advice/outlook.ts';
-import { bindingCopies, copiesOf, forgetCopy, homesProblem } from '../../data/homes/records.ts';
+import { changeHome, noRecord } from '../../data/homes/change_home.ts';
+import { bindingCopies, copiesOf, homesProblem } from '../../data/homes/records.ts';
 import { isNodeAway } from '../../data/homes/absent_nodes.ts';
 import { isOnMirror } from '../../data/homes/mirror_records.ts';
 import { releaseHome } from '../../data/homes/release.ts';
@@ -96,7 +97,7 @@ export class HomeCalls {
       const chosen = choose(tx, request);
       for (const { name, copy } of chosen) {
         if (copy.state === 'left') {
-          forgetCopy(tx, name, copy.nodeId);
+          changeHome(tx, 'given-up', name, noRecord(copy.nodeId));
         } else {
           releaseHome(tx, name, copy);
         }

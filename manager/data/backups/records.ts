@@ -16,7 +16,8 @@ import { notSupported, precondition } from '../../control/errors.ts';
 import { imageVolumesAmong } from '../backup_status/backup_gaps.ts';
 import { localHomes } from '../backup_status/backups.ts';
 import { lineageOf } from '../homes/marks.ts';
-import { copyOn, putCopy } from '../homes/records.ts';
+import { changeHome } from '../homes/change_home.ts';
+import { copyOn } from '../homes/records.ts';
 import type { Store, WriteTransaction } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import {
@@ -277,5 +278,5 @@ async function putOutcomes<T extends { readonly name: string; readonly nodeId: I
 
 function putOutcome(tx: WriteTransaction, name: string, copy: Copy, outcome: BackupOutcome): void {
   const { holds: _, ...ofEveryRelease } = outcome;
-  putCopy(tx, name, { ...copy, backup: managersKnowRules(tx) ? outcome : ofEveryRelease });
+  changeHome(tx, 'noted', name, { ...copy, backup: managersKnowRules(tx) ? outcome : ofEveryRelease });
 }

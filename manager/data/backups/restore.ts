@@ -13,7 +13,8 @@ import { forgetNode, hasLiveTasks, orphanTasks } from '../../control/calls/nodes
 import { tieOf } from '../homes/claims.ts';
 import { localHomes } from '../backup_status/backups.ts';
 import { inBatches } from '../../store/commit/weight.ts';
-import { hasStarted, isOnNode, putCopy } from '../homes/records.ts';
+import { changeHome } from '../homes/change_home.ts';
+import { hasStarted, isOnNode } from '../homes/records.ts';
 import { shutDown } from '../homes/release.ts';
 import { adoptRestored } from '../homes/settle.ts';
 import { realDisk } from '../../raft/storage/disk.ts';
@@ -111,7 +112,7 @@ async function doubtHomes(store: Store): Promise<void> {
   for (const batch of inBatches(localHomes(store.view), (home) => JSON.stringify(home).length)) {
     await store.update((tx) => {
       for (const { spec, copy } of batch) {
-        putCopy(tx, spec.name, { ...copy, restoredAt: tx.now });
+        changeHome(tx, 'noted', spec.name, { ...copy, restoredAt: tx.now });
       }
     });
   }

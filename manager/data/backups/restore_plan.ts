@@ -21,18 +21,11 @@ import { lastBackupOf } from '../homes/last_backup.ts';
 import { type HomeWriter, lineageOf } from '../homes/marks.ts';
 import { constraintProblem } from '../move_plan/move_plan.ts';
 import { hasRunningMove } from '../../operations/move_records.ts';
-import { changeHome } from '../homes/change_home.ts';
+import { settleArrival } from '../homes/arrival.ts';
 import { stopUsers } from '../homes/release.ts';
 import { nextTask } from '../homes/next_task.ts';
-import {
-  bindingCopies,
-  type CopyRecord,
-  copiesOf,
-  copyOn,
-  forgetCopy,
-  hasStarted,
-  usersOn,
-} from '../homes/records.ts';
+import { changeHome, noRecord } from '../homes/change_home.ts';
+import { bindingCopies, type CopyRecord, copiesOf, copyOn, hasStarted, usersOn } from '../homes/records.ts';
 import { recordOf } from '../homes/spares.ts';
 import { hostsText, listed } from '../words/waits.ts';
 import { allows, type Site, siteOf } from '../homes/whereabouts.ts';
@@ -101,12 +94,12 @@ export function commitRestore({ tx, places }: HomeWriter, group: RestoreGroup): 
     // A volume that was just removed may have had its record when the restore began.
     const from = [data.from, nodeId].find((id) => isHomeOn(tx, name, id)) ?? '';
     stopUsers(tx, [name], from || nodeId);
-    changeHome({ tx, places }, name, from, { nodeId, hostname });
+    settleArrival({ tx, places }, name, from, { nodeId, hostname });
     if (data.restoredFrom !== undefined) {
       noteRestoredFiles(tx, name, nodeId, data.restoredFrom);
     }
     if (from !== '' && tx.get('node', from) === undefined) {
-      forgetCopy(tx, name, from);
+      changeHome(tx, 'replaced', name, noRecord(from));
     }
   }
 }

@@ -12,7 +12,8 @@ import { type Copy, isFolder, markOf, waitsForData } from '../../../shared/model
 import type { ReadView } from '../../store/api.ts';
 import { learnMark } from './learn_marks.ts';
 import { confirmed, expectedOf, type HomeWriter, managersKnowMarks, withMark } from './marks.ts';
-import { copiesOf, copyOn, forgetCopy, hasStarted, putCopy, usersOn } from './records.ts';
+import { changeHome, noRecord } from './change_home.ts';
+import { copiesOf, copyOn, hasStarted, usersOn } from './records.ts';
 import { recordsOn } from './release.ts';
 import { settleLate } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
@@ -56,9 +57,9 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
   }
   if (isRemoved(on, copy, told)) {
     if (hasRestoredWriter(tx, copy)) {
-      putCopy(tx, name, { ...copy, trouble: 'missing' });
+      changeHome(tx, 'noted', name, { ...copy, trouble: 'missing' });
     } else {
-      forgetCopy(tx, name, nodeId);
+      changeHome(tx, 'removed', name, noRecord(nodeId));
     }
     return;
   }
@@ -66,7 +67,7 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
   const home = told && isSameMark(told.mark, markOf(marked)) ? confirmed(marked, told.mark) : marked;
   const { trouble: _, ...sound } = home;
   const trouble = troubleOf(on, name, home, told);
-  putCopy(tx, name, { ...sound, ...(trouble && { trouble }) });
+  changeHome(tx, 'noted', name, { ...sound, ...(trouble && { trouble }) });
 }
 
 /** What the node must still write. */

@@ -19,17 +19,8 @@ import { inBatches } from '../../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
 import { withDatabase } from './one_server.ts';
 import { adoptLasting } from './lasting.ts';
-import {
-  type CopyRecord,
-  copiesOf,
-  copyOn,
-  forgetCopy,
-  hasStarted,
-  isCopyRecord,
-  isOnNode,
-  putCopy,
-  usersOn,
-} from './records.ts';
+import { changeHome, noRecord } from './change_home.ts';
+import { type CopyRecord, copiesOf, copyOn, hasStarted, isCopyRecord, isOnNode, usersOn } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
 import { adoptRunning, isAstray, weightWithHomes } from './settle.ts';
 import { isOnMirror } from './mirror_records.ts';
@@ -169,14 +160,14 @@ function keepRecord(
   const told = places.get(nodeId, name);
   if (copy.nodeId !== nodeId) {
     if (copyOn(tx, name, nodeId) === undefined) {
-      putCopy(tx, name, { ...copy, nodeId });
-      forgetCopy(tx, name, copy.nodeId);
+      changeHome(tx, 'host-returned', name, { ...copy, nodeId });
+      changeHome(tx, 'host-returned', name, noRecord(copy.nodeId));
     }
     return;
   }
   if (copy.state === 'planned' && copy.mark !== undefined && usersOn(tx, name, nodeId).length === 0) {
     // No task has started on the old copy after all.
-    putCopy(tx, name, leftBehind(copy));
+    changeHome(tx, 'never-started', name, leftBehind(copy));
     return;
   }
   const isVoid =
@@ -186,11 +177,11 @@ function keepRecord(
     !mayBeMarked({ tx, places }, name, copy);
   // While the node has the volume, the record says that nothing ever ran on it.
   if (isVoid && (isFolder(name) || (told === undefined && places.isComplete(nodeId)))) {
-    forgetCopy(tx, name, nodeId);
+    changeHome(tx, 'never-started', name, noRecord(nodeId));
   } else if (told?.storage !== undefined && copy.state === 'left') {
-    forgetCopy(tx, name, nodeId);
+    changeHome(tx, 'not-local', name, noRecord(nodeId));
   } else if (told !== undefined) {
-    putCopy(tx, name, { ...withDatabase(tx, copy, told), storage: told.storage ?? 'local' });
+    changeHome(tx, 'noted', name, { ...withDatabase(tx, copy, told), storage: told.storage ?? 'local' });
   }
 }
 

@@ -8,7 +8,8 @@ import type { WriteTransaction } from '../../store/api.ts';
 import { isNodeAway } from './absent_nodes.ts';
 import { confirmed, type HomeWriter, leftBehind } from './marks.ts';
 import { stopUsers } from './release.ts';
-import { copiesOf, copyOn, forgetCopy, hasStarted, isOnNode, putCopy } from './records.ts';
+import { changeHome, noRecord } from './change_home.ts';
+import { copiesOf, copyOn, hasStarted, isOnNode } from './records.ts';
 import { siteOf } from './whereabouts.ts';
 
 export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
@@ -46,7 +47,7 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
   if (mark.generation >= generationOf(newest)) {
     takeNewer(on, nodeId, told, newest, homes);
   } else if (own === undefined) {
-    putCopy(tx, name, {
+    changeHome(tx, 'older-copy', name, {
       ...siteOf(tx, nodeId),
       state: 'left',
       storage: 'local',
@@ -55,7 +56,7 @@ export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
       mark,
     });
   } else if (own.state === 'left') {
-    putCopy(tx, name, { ...own, mark });
+    changeHome(tx, 'older-copy', name, { ...own, mark });
   }
 }
 
@@ -83,8 +84,12 @@ function followHost(
       status: { ...task.status, state: 'orphaned', timestamp: tx.now, message: 'its host has joined again' },
     });
   }
-  putCopy(tx, name, { ...former, ...siteOf(tx, nodeId), ...(returns && { state: 'home' }) });
-  forgetCopy(tx, name, former.nodeId);
+  changeHome(tx, 'host-returned', name, {
+    ...former,
+    ...siteOf(tx, nodeId),
+    ...(returns && { state: 'home' }),
+  });
+  changeHome(tx, 'host-returned', name, noRecord(former.nodeId));
 }
 
 /** A home that has taken writes of its own stays a home. The task then waits until a person chooses. */
@@ -99,10 +104,10 @@ function takeNewer(
   for (const home of homes.filter((one) => one.nodeId !== nodeId)) {
     stopUsers(tx, [name], home.nodeId);
     if (isOutdated(on, name, home)) {
-      putCopy(tx, name, leftBehind(home));
+      changeHome(tx, 'newer-copy', name, leftBehind(home));
     }
   }
-  putCopy(tx, name, confirmed({ ...newest, ...siteOf(tx, nodeId), state: 'home' }, mark));
+  changeHome(tx, 'newer-copy', name, confirmed({ ...newest, ...siteOf(tx, nodeId), state: 'home' }, mark));
 }
 
 /** True if no task can have started on this home since the newer generation began. */

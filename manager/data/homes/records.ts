@@ -1,16 +1,10 @@
-// Reads and writes the records of copies. It decides nothing.
-import { createHash } from 'node:crypto';
+// Reads the records of copies. It decides nothing.
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import { same } from '../../../shared/model/same.ts';
 import { isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
-import { type Copy, markOf, type Volume, type Writer } from '../../../shared/model/volumes/volume.ts';
-import { LOCAL_DRIVER } from '../../../shared/model/volumes/volume_options.ts';
+import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
-import type { ReadView, WriteTransaction } from '../../store/api.ts';
-
-/** As long as other ids. */
-const ID_LENGTH = 25;
+import type { ReadView } from '../../store/api.ts';
 
 export type CopyRecord = Volume & { readonly copy: Copy };
 
@@ -68,36 +62,4 @@ export function hasStarted({ status: { state, container } }: Task): boolean {
   return isTerminal(state)
     ? state !== 'rejected' && container !== undefined
     : taskStateRank(state) >= taskStateRank('starting');
-}
-
-export function putCopy(tx: WriteTransaction, name: string, copy: Copy): void {
-  const id = idOf(name, copy.nodeId);
-  const stored = tx.get('volume', id);
-  if (stored === undefined) {
-    const meta = { version: 0, createdAt: tx.now, updatedAt: tx.now };
-    tx.create('volume', { id, meta, spec: { name, labels: {}, driver: LOCAL_DRIVER }, copy });
-  } else if (!same(stored.copy, copy)) {
-    tx.update('volume', { ...stored, copy });
-  }
-}
-
-/** If it was the newest generation, the left copies lose their marks. So no later data gets that number again. */
-export function forgetCopy(tx: WriteTransaction, name: string, nodeId: Id): void {
-  const forgotten = copyOn(tx, name, nodeId)?.mark;
-  tx.remove('volume', idOf(name, nodeId));
-  const kin = copiesOf(tx, name).filter((copy) => forgotten && markOf(copy)?.id === forgotten.id);
-  if (
-    kin.every(
-      (copy) => copy.state === 'left' && (markOf(copy)?.generation ?? 0) < (forgotten?.generation ?? 0),
-    )
-  ) {
-    for (const { mark: _mark, nextMark: _next, ...copy } of kin) {
-      putCopy(tx, name, copy);
-    }
-  }
-}
-
-/** Derived from both, so that no node has two records of one name. */
-function idOf(name: string, nodeId: Id): Id {
-  return createHash('sha256').update(`${nodeId} ${name}`).digest('hex').slice(0, ID_LENGTH);
 }

@@ -7,7 +7,8 @@ import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { homeClaims } from './claims.ts';
 import { leftBehind, type HomeWriter, managersKnowMarks } from './marks.ts';
 import { unsettledMoves } from '../../operations/move_records.ts';
-import { forgetCopy, isCopyRecord, putCopy, usersOn } from './records.ts';
+import { changeHome, noRecord } from './change_home.ts';
+import { isCopyRecord, usersOn } from './records.ts';
 import { outlivesNode } from './spares.ts';
 import type { HomeSources } from './whereabouts.ts';
 
@@ -19,9 +20,9 @@ export function releaseHome(tx: WriteTransaction, name: string, copy: Copy): voi
     }
   }
   if (copy.trouble === 'missing') {
-    forgetCopy(tx, name, copy.nodeId);
+    changeHome(tx, 'given-up', name, noRecord(copy.nodeId));
   } else {
-    putCopy(tx, name, leftBehind(copy));
+    changeHome(tx, 'given-up', name, leftBehind(copy));
   }
 }
 
@@ -31,9 +32,9 @@ export function releaseNode({ tx, places }: HomeWriter, nodeId: Id): void {
   for (const { spec, copy } of ending) {
     if (copy.state === 'home' && copy.storage === 'local') {
       // The record keeps the task from an older copy on another node.
-      putCopy(tx, spec.name, { ...leftBehind(copy), writers: [] });
+      changeHome(tx, 'given-up', spec.name, { ...leftBehind(copy), writers: [] });
     } else {
-      forgetCopy(tx, spec.name, nodeId);
+      changeHome(tx, 'given-up', spec.name, noRecord(nodeId));
     }
   }
 }
@@ -92,6 +93,6 @@ export function removedVolumes(
 
 export function forgetRemoved({ tx, places }: HomeWriter, nodeId: Id, removed?: readonly string[]): void {
   for (const name of removedVolumes({ view: tx, places }, nodeId, removed)) {
-    forgetCopy(tx, name, nodeId);
+    changeHome(tx, 'removed', name, noRecord(nodeId));
   }
 }

@@ -20,16 +20,8 @@ import {
   withNextMark,
 } from './marks.ts';
 import { destinationOf, isSomewhere } from './destination.ts';
-import {
-  bindingCopies,
-  copiesOf,
-  copyOn,
-  forgetCopy,
-  homesProblem,
-  isOnNode,
-  putCopy,
-  writerOf,
-} from './records.ts';
+import { changeHome, noRecord } from './change_home.ts';
+import { bindingCopies, copiesOf, copyOn, homesProblem, isOnNode, writerOf } from './records.ts';
 import { isOnMirror } from './mirror_records.ts';
 import { homesOf } from './heirs.ts';
 import { nextTasks } from './next_task.ts';
@@ -93,7 +85,7 @@ export function planHomes(on: HomeWriter, task: Task): Task {
     const isPlan = before.state === 'planned' || returns;
     const planned = isPlan ? withWriter(tx, { ...before, state: 'planned' }, task) : before;
     const copy = planned.storage === 'local' ? withNextMark(on, name, planned, task) : planned;
-    putCopy(tx, name, copy.nextMark === undefined ? copy : { ...copy, beganAt: tx.now });
+    changeHome(tx, 'assigned', name, copy.nextMark === undefined ? copy : { ...copy, beganAt: tx.now });
     if (copy.nextMark !== undefined) {
       data.push({ name, mark: copy.nextMark, accepts: 'any', ...(awaitsMirror && { awaitsMirror }) });
     }
@@ -117,7 +109,7 @@ function expectAtHomes(on: HomeWriter, task: Task): readonly ExpectedData[] {
       continue;
     }
     const home = withMark(on, name, copy);
-    putCopy(on.tx, name, home);
+    changeHome(on.tx, 'assigned', name, home);
     const expected = expectedAt(name, home);
     if (expected !== undefined) {
       data.push(isOnMirror(on.tx, name, task.nodeId) ? { ...expected, awaitsMirror: true } : expected);
@@ -160,9 +152,12 @@ export function settleLate(tx: WriteTransaction, name: string, plan: Copy): void
   const hasMovedOn = others.some(({ restoredAt }) => restoredAt === undefined);
   for (const outdated of hasMovedOn ? [] : others) {
     stopUsers(tx, [name], outdated.nodeId);
-    putCopy(tx, name, leftBehind(outdated));
+    changeHome(tx, 'newer-copy', name, leftBehind(outdated));
   }
-  putCopy(tx, name, { ...plan, state: hasMovedOn && plan.storage === 'local' ? 'left' : 'home' });
+  changeHome(tx, 'started-unseen', name, {
+    ...plan,
+    state: hasMovedOn && plan.storage === 'local' ? 'left' : 'home',
+  });
 }
 
 /** For a task that runs. Data without a home gets one here, and the record follows the service's constraints. */
@@ -172,7 +167,7 @@ export function adoptRunning(on: HomeWriter, task: Task): void {
     if (!hasHome(on.tx, name, task)) {
       settle(on, task, name, 'found');
     } else if (copy?.state === 'home' && writerOf(copy, task.serviceName) !== undefined) {
-      putCopy(on.tx, name, withWriter(on.tx, copy, task));
+      changeHome(on.tx, 'noted', name, withWriter(on.tx, copy, task));
     }
   }
 }
@@ -188,7 +183,7 @@ export function inheritHomes(tx: WriteTransaction, service: Service): void {
 function inherit(tx: WriteTransaction, task: Task, { spec }: Service): void {
   for (const claim of homeClaims(tx, task)) {
     for (const home of homesOf(tx, task, claim, spec).filter((one) => !writerOf(one, task.serviceName))) {
-      putCopy(tx, claim.name, withWriter(tx, { ...home, writers: [] }, task));
+      changeHome(tx, 'noted', claim.name, withWriter(tx, { ...home, writers: [] }, task));
     }
   }
 }
@@ -242,7 +237,7 @@ function settle(on: HomeWriter, task: Task, name: string, cause: 'found' | 'star
   });
   const { restoredAt: _, ...written } = before;
   const home = cause === 'started' ? written : before;
-  putCopy(tx, name, withWriter(tx, before.state === 'home' ? home : born(), task));
+  changeHome(tx, cause, name, withWriter(tx, before.state === 'home' ? home : born(), task));
   leaveOthers(tx, task, name);
 }
 
@@ -258,11 +253,11 @@ function leaveOthers(tx: WriteTransaction, task: Task, name: string): void {
       ({ service }) => service !== task.serviceName && (isOfJob(task.serviceName) || !isOfJob(service)),
     );
     if (writers.length > 0 && copy.state !== 'left') {
-      putCopy(tx, name, { ...copy, writers });
+      changeHome(tx, 'started-elsewhere', name, { ...copy, writers });
     } else if (isRemoved || copy.storage !== 'local') {
-      forgetCopy(tx, name, copy.nodeId);
+      changeHome(tx, 'started-elsewhere', name, noRecord(copy.nodeId));
     } else if (copy.state === 'home') {
-      putCopy(tx, name, leftBehind(copy));
+      changeHome(tx, 'started-elsewhere', name, leftBehind(copy));
     }
   }
 }

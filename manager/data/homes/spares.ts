@@ -9,7 +9,8 @@ import { mirrorOf } from './mirror_records.ts';
 import { isNodeAway } from './absent_nodes.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { lineageOf } from './marks.ts';
-import { type CopyRecord, copiesOf, copyOn, isCopyRecord, putCopy } from './records.ts';
+import { changeHome } from './change_home.ts';
+import { type CopyRecord, copiesOf, copyOn, isCopyRecord } from './records.ts';
 import { type Site, siteOf } from './whereabouts.ts';
 
 export interface SpareSources {
@@ -85,7 +86,7 @@ export function noteLineage(tx: WriteTransaction, name: string, from: Site, to: 
   const home = copyOn(tx, name, to.nodeId);
   const mark = home && markOf(home);
   if (source !== undefined && home !== undefined && mark !== undefined) {
-    putCopy(tx, name, {
+    changeHome(tx, 'noted', name, {
       ...home,
       lineage: [mark, ...lineageOf(source)].slice(0, MAX_LINEAGE),
       ...(source.beganAt !== undefined && { beganAt: source.beganAt }),

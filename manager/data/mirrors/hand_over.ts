@@ -3,7 +3,7 @@ import type { Mirror } from '../../../shared/model/volumes/mirror.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
 import { shellWord } from '../../../shared/text.ts';
 import { cargoOf, isHome, targetProblem } from '../move_plan/move_plan.ts';
-import { changeHome } from '../homes/change_home.ts';
+import { settleArrival } from '../homes/arrival.ts';
 import type { HomeWriter } from '../homes/marks.ts';
 import { stopUsers } from '../homes/release.ts';
 import { noteLineage } from '../homes/spares.ts';
@@ -41,7 +41,7 @@ export function handOver(on: HomeWriter, record: Mirror, to: Site, isWhole: bool
   const names = record.names.filter((name) => isHome(tx, name, from.nodeId));
   stopUsers(tx, names, from.nodeId);
   for (const name of names) {
-    changeHome(on, name, from.nodeId, to);
+    settleArrival(on, name, from.nodeId, to);
     if (isWhole) {
       noteLineage(tx, name, from, to);
     }

@@ -14,7 +14,7 @@ import {
   type MoveWork,
 } from '../../../shared/model/volumes/data_move.ts';
 import type { MoveSteps } from '../../../shared/protocol/move_steps.ts';
-import { changeHome } from '../homes/change_home.ts';
+import { settleArrival } from '../homes/arrival.ts';
 import { usersOn } from '../homes/records.ts';
 import { stopUsers } from '../homes/release.ts';
 import { noteLineage } from '../homes/spares.ts';
@@ -75,7 +75,7 @@ export class MoveAttempt {
     await this.attempt.write((operation, tx) => {
       refuse(moveProblem(tx, operation.move));
       for (const name of names) {
-        changeHome({ tx, places: this.dependencies.volumes }, name, from.nodeId, to);
+        settleArrival({ tx, places: this.dependencies.volumes }, name, from.nodeId, to);
         noteLineage(tx, name, from, to);
       }
       return { ...operation, state: 'done', error: '', move: { ...operation.move, setAside } };

@@ -3,7 +3,8 @@ import { poll } from '../../../shared/async/poll.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
 import { holdsTasks } from '../../../shared/model/volumes/data_move.ts';
-import { copyOn, putCopy } from '../homes/records.ts';
+import { changeHome } from '../homes/change_home.ts';
+import { copyOn } from '../homes/records.ts';
 import type { Attempt } from '../../operations/attempt.ts';
 import type { Driver, Tidied } from '../../operations/driver.ts';
 import { asDataMove, type Move } from '../../operations/move_rows.ts';
@@ -61,7 +62,13 @@ export class MoveDriver implements Driver<Move> {
     return (tx) => {
       // No task may take the copy of a failed move for its data.
       for (const name of arrived.filter((one) => copyOn(tx, one, nodeId) === undefined)) {
-        putCopy(tx, name, { ...to, state: 'left', storage: 'local', writers: [], apart: [] });
+        changeHome(tx, 'move-failed', name, {
+          ...to,
+          state: 'left',
+          storage: 'local',
+          writers: [],
+          apart: [],
+        });
       }
     };
   }

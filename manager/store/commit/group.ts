@@ -1,5 +1,5 @@
 // A group: the transactions that share one raft entry, and how many fit. `group_commit.ts` runs and proposes groups.
-import type { WriteTransaction } from '../api.ts';
+import type { Transaction } from './transaction.ts';
 import type { RecordedChange } from '../codec.ts';
 import type { Touched } from '../tables/overlay.ts';
 import { hasCompactLog, Siblings } from './siblings.ts';
@@ -15,7 +15,7 @@ const MAX_BATCH_CHANGES = 200;
 
 export interface Waiting {
   /** Runs the function on the transaction and remembers its result. */
-  run(tx: WriteTransaction): void;
+  run(tx: Transaction): void;
   /** Gives the caller the result. */
   resolve(): void;
   reject(error: unknown): void;

@@ -4,6 +4,7 @@
 import { Slice } from '../../../shared/async/slices.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { assert, SkeinError } from '../../../shared/errors.ts';
+import type { Logger } from '../../../shared/log.ts';
 import { MAX_ENTRY_BYTES, type WriteTransaction } from '../api.ts';
 import type { RecordedChange, StoreBatch, StoreCodec } from '../codec.ts';
 import { droppedWithGroup, notEncodable, staleState, storeBusy, transactionTooLarge } from '../errors.ts';
@@ -57,6 +58,7 @@ export class GroupCommit {
   private readonly codec: StoreCodec;
   private readonly clock: Clock;
   private readonly time: StoreTime;
+  private readonly log: Logger | undefined;
   private waiting: Waiting[] = [];
   /** Transactions that ran in an earlier group but did not fit in its entry. They come first in the next one. */
   private carried: Executed[] = [];
@@ -76,12 +78,14 @@ export class GroupCommit {
     readonly clock: Clock;
     readonly time: StoreTime;
     readonly state: Source;
+    readonly log?: Logger;
     readonly defer?: ((callback: () => void) => void) | undefined;
   }) {
     this.proposer = dependencies.proposer;
     this.codec = dependencies.codec;
     this.clock = dependencies.clock;
     this.time = dependencies.time;
+    this.log = dependencies.log;
     this.pipeline = new Pipeline(dependencies.state);
     this.defer = dependencies.defer ?? queueMicrotask;
   }
@@ -92,9 +96,14 @@ export class GroupCommit {
     }
     return new Promise<R>((resolve, reject) => {
       let finish: () => void = () => undefined;
-      const run = (tx: WriteTransaction) => {
+      const run = (tx: Transaction) => {
         const result = write(tx);
-        finish = () => resolve(result);
+        finish = () => {
+          for (const { fields, message } of tx.lines) {
+            this.log?.info(fields, message);
+          }
+          resolve(result);
+        };
       };
       this.waiting.push({ run, resolve: () => finish(), reject });
       this.ask();

@@ -12,6 +12,7 @@ import { View } from '../tables/view.ts';
 export class Transaction extends View implements WriteTransaction {
   readonly now: number;
   readonly overlay: Overlay;
+  readonly lines: { readonly fields: object; readonly message: string }[] = [];
   private open = true;
 
   /** @param parent the state it runs on, which must not change while the transaction is open */
@@ -56,6 +57,10 @@ export class Transaction extends View implements WriteTransaction {
       throw noSuchObject(table, id);
     }
     this.overlay.put(table, id, undefined);
+  }
+
+  log(fields: object, message: string): void {
+    this.lines.push({ fields, message });
   }
 
   /** Nobody would commit later writes, so they fail from now on. */
