@@ -11,7 +11,11 @@ BRIDGE=skein-br0
 
 need_root() { [ "$(id -u)" = 0 ] || die "must run as root (namespaces, mounts and links)"; }
 hosts() { [ -d "$STATE" ] || return 0; find "$STATE" -mindepth 1 -maxdepth 1 -type d -name 'h[0-9]*' -printf '%f\n' | sort -V; }
-known() { [ -d "$STATE/$1" ] || die "no such host: $1 (up: $(hosts | tr '\n' ' '))"; }
+known() { # HOST
+  [ -n "$1" ] || die "a host is missing in the command: see $0 --help"
+  [ -d "$STATE" ] || die "the lab is not up"
+  [ -d "$STATE/$1" ] || die "no such host: $1 (up: $(hosts | paste -s -d ' '))"
+}
 # address6_of ADDRESS: the IPv6 address that belongs to an IPv4 address of the lab: fd0a:63:0::N for 10.99.0.N.
 address6_of() {
   local a b c n

@@ -263,9 +263,9 @@ raise_hosts() { # COUNT [NAMESPACE-HOST…]
 command_mixed() { # MACHINES
   [[ $1 =~ ^[1-9]$ ]] || die "mixed needs the number of machines, 1 to 9"
   local host role availability
+  [ ! -e "$STATE/layout" ] || die "the lab is up already: use it, or end it first (down)"
   raise_hosts $((${#MIXED_MANAGERS[@]} + $1)) "${MIXED_MANAGERS[@]}"
-  skein_on h1 swarm init --advertise-addr "$SUBNET.1" --availability drain --dispatcher-heartbeat $MIXED_HEARTBEAT >/dev/null ||
-    die "h1 cannot begin a swarm. If the lab has one already, use that, or end the lab first (down)"
+  skein_on h1 swarm init --advertise-addr "$SUBNET.1" --availability drain --dispatcher-heartbeat $MIXED_HEARTBEAT >/dev/null
   for host in $(hosts | tail -n +2); do
     if is_namespace "$host"; then role=manager availability=drain; else role=worker availability=active; fi
     skein_on "$host" swarm join --token "$(skein_on h1 swarm join-token -q $role)" --availability $availability \
@@ -357,6 +357,7 @@ command_cut() {
 
 command_heal() {
   need_root
+  has_namespace "$SWITCH" || die "the lab is not up"
   if [ $# -ge 2 ]; then
     known_port "$1"; known_port "$2"
     in_switch nft delete element bridge lab cuts "{ $1 . $2 }" 2>/dev/null || true
@@ -381,15 +382,15 @@ main() {
     down) command_down ;;
     ls | status) command_ls ;;
     exec) command_exec "$@" ;;
-    stop) command_stop "${1:?host}" "${2:-}" ;;
-    start) command_start "${1:?host}" ;;
-    kill) need_root; known "${1:?host}"; power_off "$1" ;;
-    boot) command_boot "${1:?host}" ;;
-    reboot) command_reboot "${1:?host}" ;;
-    cut) command_cut "${1:?host}" "${2:?host}" "${3:-}" ;;
+    stop) command_stop "${1:-}" "${2:-}" ;;
+    start) command_start "${1:-}" ;;
+    kill) need_root; known "${1:-}"; power_off "$1" ;;
+    boot) command_boot "${1:-}" ;;
+    reboot) command_reboot "${1:-}" ;;
+    cut) command_cut "${1:-}" "${2:-}" "${3:-}" ;;
     heal) command_heal "$@" ;;
-    logs) known "${1:?host}"; in_machine "$1" tail "${@:2}" /var/lib/skein/skeind.log ;;
-    console) known "${1:?host}"; cat "$RUN/$1/console.log" ;;
+    logs) known "${1:-}"; in_machine "$1" tail "${@:2}" /var/lib/skein/skeind.log ;;
+    console) known "${1:-}"; cat "$RUN/$1/console.log" ;;
     -h | --help | help) usage ;;
     '') usage >&2; exit 1 ;;
     *) usage >&2; die "no such command: $command" ;;
