@@ -28,7 +28,7 @@ import { accepting } from './read_cluster.ts';
 import { type Release, releasesAmong, specsOf } from './releases.ts';
 import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 
-const DATA_STAYS = 'data stays as it is: a rollback undoes no migration and restores no volume';
+const NO_RESTORE = 'a rollback undoes no migration and restores no volume';
 
 export const command = defineCommand({
   usage: 'stack rollback [OPTIONS] [STACK]',
@@ -74,7 +74,7 @@ export async function rollbackGoal(
     services.push(withPresentData(pinned, cluster));
   }
   const warnings = [
-    DATA_STAYS,
+    NO_RESTORE,
     ...laterDataWarnings(specs.services, services),
     ...jobs.map(({ Name }) => `job ${Name} stays as it is: --run-jobs runs the earlier one`),
   ];

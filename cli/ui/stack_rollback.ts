@@ -29,7 +29,11 @@ export function readStackRollback({ stack, to, after }: Readonly<Record<string, 
 
 export async function showRollback(api: Client, asked: StackRollback): Promise<RollbackPlan> {
   const { plan } = await planned(api, asked);
-  return { lines: planLines(plan, WIDTH), warnings: plan.warnings, problems: plan.problems };
+  return {
+    lines: planLines(plan, WIDTH),
+    warnings: [...plan.leftData, ...plan.warnings],
+    problems: plan.problems,
+  };
 }
 
 /** @returns the id of the operation */

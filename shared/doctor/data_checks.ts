@@ -22,6 +22,7 @@ export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const shared = new Map(copies.filter(({ state }) => state === 'shared').map((copy) => [copy.name, copy]));
   const local = copies.filter(({ name, state }) => !isFolder(name) && (state === 'home' || state === 'copy'));
   return [
+    ...copies.flatMap(abandoned),
     ...left.map(leftBehind),
     ...(aside.length === 0 ? [] : [setAside(aside)]),
     ...drained.flatMap(onDrainedNode),
@@ -84,6 +85,21 @@ export function globalWait({ spec }: Service, copies: readonly DataCopy[]): read
       problem: `${spec.name} waits for ${hostname} (${absence}), the home of ${dataText(name)}: ${ways.map(({ text }) => text).join(', or ')}.`,
       ...waitCommands(spec.name, copies),
     }));
+}
+
+function abandoned({ name, hostname, abandonment }: DataCopy): readonly Finding[] {
+  if (abandonment === undefined) {
+    return [];
+  }
+  return [
+    {
+      ...SHOWN,
+      severity: abandonment.isDatabase ? 'critical' : 'warning',
+      subject: { kind: 'data', name },
+      aspect: `left on ${hostname}`,
+      problem: abandonment.text,
+    },
+  ];
 }
 
 /** The leader names a removal only where that loses nothing. */

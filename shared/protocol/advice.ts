@@ -52,4 +52,13 @@ export interface DryRun extends Forecast {
   readonly warnings: readonly string[];
   /** The real call is refused while this service of the same stack serves the database. `obstacle` says so. */
   readonly rival?: string;
+  /** Those without `replaced` are among the warnings too. */
+  readonly leftData?: readonly LeftData[];
+}
+
+/** Data with files that the service would leave behind. */
+export interface LeftData {
+  readonly text: string;
+  /** If not empty, the text holds only if the service takes the place of this other one. */
+  readonly replaced: string;
 }

@@ -50,6 +50,8 @@ export interface DataCopy {
   readonly mirror?: MirrorFacts;
   /** Why its group lacks the mirror of its label. It continues the name. Only the group's first volume has it. */
   readonly unmetLabel?: string;
+  /** A service runs without the files of this home. The text has the advice too. */
+  readonly abandonment?: { readonly text: string; readonly isDatabase: boolean };
 }
 
 export interface DataList {

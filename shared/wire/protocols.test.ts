@@ -87,6 +87,7 @@ const copyFields = {
 const dataCopy = fc.oneof(
   record(copyFields),
   record({ ...copyFields, mirror: mirrorFacts, unmetLabel: values.text }),
+  record({ ...copyFields, abandonment: record({ text: values.text, isDatabase: fc.boolean() }) }),
 );
 const dryRun = record({
   spec: model.serviceSpec,

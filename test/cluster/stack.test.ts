@@ -80,7 +80,7 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
 
       expect(await folder.attempt('stack rollback --to 1 book')).toMatchObject({
         code: 0,
-        stderr: expect.stringContaining('data stays as it is'),
+        stderr: expect.stringContaining('a rollback undoes no migration'),
       });
       await sign('Guest book, visit');
       const history = await folder.skein('stack history book --format json');

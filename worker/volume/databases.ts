@@ -7,6 +7,7 @@ import type { Task } from '../../shared/model/task.ts';
 import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { LocalVolume } from './api.ts';
+import { hasEntries } from './folder_facts.ts';
 
 const DATABASE_FILES: ReadonlySet<string> = new Set([
   // PostgreSQL
@@ -87,7 +88,10 @@ interface WatchedData {
 export class DatabaseWatch {
   private readonly clock: Clock;
   private readonly onChange: () => void;
-  private readonly looks = new Map<string, Look & { readonly at: number }>();
+  private readonly looks = new Map<
+    string,
+    Look & { readonly at: number; readonly hasFiles: boolean | undefined }
+  >();
   private data: readonly WatchedData[] = [];
   private timer: Timer | undefined;
   private isLooking = false;
@@ -112,8 +116,12 @@ export class DatabaseWatch {
         .map(({ name }) => ({ name, path: paths.get(name) ?? name, isWritten: written.has(name) })),
     );
     return report.map((told) => {
-      const isDatabase = this.looks.get(told.name)?.isDatabase;
-      return isDatabase === undefined ? told : { ...told, isDatabase };
+      const { isDatabase, hasFiles } = this.looks.get(told.name) ?? {};
+      return {
+        ...told,
+        ...(isDatabase !== undefined && { isDatabase }),
+        ...(hasFiles !== undefined && { hasFiles }),
+      };
     });
   }
 
@@ -153,8 +161,9 @@ export class DatabaseWatch {
     }
     const at = this.clock.now();
     const look = await lookAt(path).catch((): Look => ({ isDatabase: undefined, folders: [path] }));
-    this.looks.set(name, { ...look, at });
-    if (look.isDatabase !== before?.isDatabase) {
+    const hasFiles = await hasEntries(path).catch(() => undefined);
+    this.looks.set(name, { ...look, at, hasFiles });
+    if (look.isDatabase !== before?.isDatabase || hasFiles !== before?.hasFiles) {
       this.onChange();
     }
   }

@@ -1,9 +1,9 @@
-// Says where the data of a stack is or will be, and warns where a deploy parts a service from its data. Pure.
+// Says where the data of a stack is or will be. The leader says what a deploy leaves behind. Pure.
 import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import { replicaVolume, shortName } from '../../../shared/api/stack_names.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
-import type { Mount, Service, ServiceSpec } from '../../client/types.ts';
+import type { Mount, ServiceSpec } from '../../client/types.ts';
 import { dataMounts, groupBy, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
 import { imageText } from './difference.ts';
 import { type LabelledData, labelledBytes, mirrorChange } from './mirrors.ts';
@@ -102,52 +102,18 @@ function isSpread({ mount, spec: { Mode } }: Use): boolean {
   );
 }
 
-/** A renamed service gets new volumes for its image's paths and for those without a name. */
-export function leftDataWarnings(
-  removed: readonly Service[],
-  staying: readonly ServiceSpec[],
-): readonly string[] {
-  const used = new Set(staying.flatMap(dataMounts).map(({ Source }) => Source));
-  return removed.flatMap(({ Spec }) =>
-    dataMounts(Spec)
-      .filter(({ Source, ReadOnly }) => !ReadOnly && !used.has(Source))
-      .map(
-        ({ Source, Target }) =>
-          `no service takes over ${Source}, which ${Spec.Name} has at ${Target}. Its data stays where it is`,
-      ),
-  );
-}
-
-export function dataWarnings(steps: readonly Change[]): readonly string[] {
-  return steps.flatMap(({ spec, stored }) => {
-    const mounts = dataMounts(spec);
-    const sources = new Set(mounts.map(({ Source }) => Source));
+export function spreadWarnings(steps: readonly Change[]): readonly string[] {
+  return steps.flatMap(({ spec }) => {
     const isFree = spec.Mode?.Global === undefined && !spec.TaskTemplate.Placement?.Constraints?.length;
     const title = (mount: Mount) => volumeLabels(mount)[PROJECT_PATH_LABEL] ?? mount.Source;
     const cure = (mount: Mount) =>
       FILES_LABEL in volumeLabels(mount) ? 'mount it with :ro' : 'use shared storage';
-    return [
-      ...(stored === undefined ? [] : dataMounts(stored.Spec))
-        .filter(({ Source, ReadOnly }) => !ReadOnly && !sources.has(Source))
-        .map(({ Source }) => `${spec.Name} no longer uses ${Source}. Its data stays where it is`),
-      ...(stored === undefined ? [] : pathWarnings(spec.Name, dataMounts(stored.Spec), mounts)),
-      ...mounts
-        .filter((mount) => isFree && !mount.ReadOnly && isSpread({ mount, spec }) && !isOnServer(mount))
-        .map(
-          (mount) =>
-            `the replicas of ${spec.Name} write a separate ${title(mount)} on each node: ${cure(mount)}, or constrain them to one node`,
-        ),
-    ];
-  });
-}
-
-/** A program that still looks at the old path begins empty there. */
-function pathWarnings(service: string, before: readonly Mount[], now: readonly Mount[]): readonly string[] {
-  return before.flatMap(({ Source, Target, ReadOnly }) => {
-    const targets = now.filter((mount) => mount.Source === Source).map((mount) => mount.Target);
-    return ReadOnly || targets.length === 0 || targets.includes(Target)
-      ? []
-      : `${service} gets ${Source} at ${targets.join(', ')}, and no longer at ${Target}. Check that its program looks for the data there`;
+    return dataMounts(spec)
+      .filter((mount) => isFree && !mount.ReadOnly && isSpread({ mount, spec }) && !isOnServer(mount))
+      .map(
+        (mount) =>
+          `the replicas of ${spec.Name} write a separate ${title(mount)} on each node: ${cure(mount)}, or constrain them to one node`,
+      );
   });
 }
 

@@ -41,24 +41,17 @@ describe("an image's volume", () => {
     expect(mountsOf(spec).map(({ Target }) => Target)).toEqual(targets);
   });
 
-  it('gets a volume below a named one, and the plan names the label against a home', async () => {
+  it('gets a volume below a named one, and no advice for caches, because it has a home already', async () => {
     const { spec, warnings } = await planOf({ volumes: ['data:/db'] }, ['/db/data']);
     expect(mountsOf(spec)[1]?.Source).toMatch(/^s_db-db-data-\w{6}-\{\{\.Task\.Slot\}\}$/);
-    expect(warnings).toEqual([
-      expect.stringMatching(/s_db gets a home.*\/db\/data.*skein\.wait-for-data=false/),
-    ]);
-    expect((await planOf({ labels: ['skein.wait-for-data=false'] }, DB)).warnings).toEqual([]);
+    expect(warnings).toEqual([]);
   });
 
-  it('is named when a rename leaves it behind, unlike a named volume', async () => {
-    const db = { volumes: ['data:/named'] };
-    const cluster = deployed(await wantedOf({ db }, { top, volumes: DB }));
-    const plan = makePlan(await wantedOf({ db2: db }, { top, volumes: DB, cluster }), cluster, {
-      prune: true,
-    });
-    expect(plan.warnings.filter((text) => text.includes('takes over'))).toEqual([
-      expect.stringContaining('which s_db has at /db.'),
+  it('gives a home to a service without one, and the plan names the label against that', async () => {
+    expect((await planOf({}, DB)).warnings).toEqual([
+      expect.stringMatching(/s_db gets a home.*\/db.*skein\.wait-for-data=false/),
     ]);
+    expect((await planOf({ labels: ['skein.wait-for-data=false'] }, DB)).warnings).toEqual([]);
   });
 
   it('is shown on the nodes of all replicas', async () => {
@@ -81,14 +74,7 @@ describe("an image's volume", () => {
     expect(changesNothing(await planOf({}, DB, cluster))).toBe(true);
     expect(changesNothing(await planOf({}, undefined, cluster))).toBe(true);
     expect(changesNothing(await planOf({ volumes: DB }, DB, cluster))).toBe(true);
-    expect((await planOf({}, [], cluster)).warnings).toEqual([expect.stringContaining('no longer uses')]);
-  });
-
-  it('is no place to which a volume moves in silence', async () => {
-    const cluster = deployed(await wantedOf({ db: { volumes: ['data:/old'] } }, { top, volumes: [] }));
-    expect((await planOf({ volumes: ['data:/new'] }, [], cluster)).warnings).toEqual([
-      expect.stringContaining('at /new, and no longer at /old'),
-    ]);
+    expect(mountsOf((await planOf({}, [], cluster)).spec)).toEqual([]);
   });
 
   it('restarts no stored task by itself', async () => {

@@ -61,7 +61,7 @@ export function lastingRemarks(
     spec,
     stored,
   }: { readonly action: string; readonly spec: ServiceSpec; readonly stored: Service | undefined },
-  { nodes, tasks }: ClusterState,
+  { nodes, tasks, copies }: ClusterState,
 ): Remarks {
   if (isCache(spec)) {
     return { warnings: [], problems: [] };
@@ -78,20 +78,26 @@ export function lastingRemarks(
     const blind = `the image of ${spec.Name} cannot be read. If it has a VOLUME, that data ends with the present task: ${keep}`;
     return { warnings: [...(isBlind ? [blind] : []), ...starting], problems: [] };
   }
-  const forCache = `For a cache, give the service the label ${WAIT_LABEL}=false`;
+  // The label would let a service start empty on another node, also without the data that it has beside these volumes.
+  const own = mountsOf(spec).filter(
+    (mount) => !isImageVolume(mount) && volumeLabels(mount)[WAIT_LABEL] !== 'false',
+  );
+  const isAtHome = copies.some(({ State, Users }) => State === 'home' && Users.includes(spec.Name));
+  const hasHome = isAtHome || isStateful(withMounts(spec, own));
+  const forCache = hasHome ? '' : `. For a cache, give the service the label ${WAIT_LABEL}=false`;
   const earlier = nodes.filter(
     (node) => !hasFeature(node, 'stack-data') && replaced.some(({ NodeID }) => NodeID === node.ID),
   );
-  const home = `${spec.Name} gets a home, because its image keeps data in ${paths}. Each replica stays on its node, and waits while that is away. ${forCache}`;
+  const home = `${spec.Name} gets a home, because its image keeps data in ${paths}. Each replica stays on its node, and waits while that is away${forCache}`;
   const loss = `${spec.Name} has data in ${paths} that ends with its present task`;
   return {
-    warnings: [...(spec.Mode?.Global === undefined ? [home] : []), ...starting],
+    warnings: [...(spec.Mode?.Global === undefined && !hasHome ? [home] : []), ...starting],
     problems: [
       ...earlier.map(
         ({ ID, Description }) =>
-          `${loss}: upgrade ${Description?.Hostname ?? ID} first${isTakeover ? '' : ', which keeps it'}. ${forCache}`,
+          `${loss}: upgrade ${Description?.Hostname ?? ID} first${isTakeover ? '' : ', which keeps it'}${forCache}`,
       ),
-      ...(isTakeover ? [`${loss}, because docker stack deploy made it: ${keep}. ${forCache}`] : []),
+      ...(isTakeover ? [`${loss}, because docker stack deploy made it: ${keep}${forCache}`] : []),
     ],
   };
 }

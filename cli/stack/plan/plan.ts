@@ -15,7 +15,7 @@ import {
   volumeLabels,
   type WantedStack,
 } from '../model.ts';
-import { type DataPlace, dataPlaces, dataWarnings, hiddenFileWarnings, leftDataWarnings } from './data.ts';
+import { type DataPlace, dataPlaces, hiddenFileWarnings, spreadWarnings } from './data.ts';
 import { domainProblems, openingWarnings } from './domains.ts';
 import { featureProblems } from './features.ts';
 import type { FileChange } from './files.ts';
@@ -44,6 +44,8 @@ export interface Plan extends Remarks {
   readonly payloads: readonly Payload[];
   readonly archives: readonly LargeArchive[];
   readonly data: readonly DataPlace[];
+  /** Sentences about data with files that services leave behind. Empty until the leader has been asked. */
+  readonly leftData: readonly string[];
   /** Empty until the nodes have been asked. */
   readonly files: readonly FileChange[];
   /** The whole stack after the deploy. */
@@ -103,6 +105,7 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
     payloads: wanted.payloads.filter(isNews),
     archives: wanted.archives.filter(({ name }) => !shipped.has(name)),
     data: dataPlaces(wanted.services, cluster.copies),
+    leftData: [],
     files: [],
     release,
     warnings: [
@@ -112,7 +115,6 @@ export function makePlan(wanted: WantedStack, cluster: ClusterState, options: Pl
       ),
       ...wanted.warnings,
       ...ofOthers.warnings,
-      ...leftDataWarnings([...removedFirst, ...removedLast], staying),
       ...ofSteps.warnings,
     ],
     problems: [
@@ -160,7 +162,7 @@ function planSteps(
   return {
     steps,
     warnings: [
-      ...dataWarnings(steps),
+      ...spreadWarnings(steps),
       ...hiddenFileWarnings(cluster.stack, steps),
       ...lasting.flatMap((remarks) => remarks.warnings),
       ...steps.flatMap((step) => scaleWarnings(asWritten(step), step)),

@@ -80,7 +80,8 @@ export function planJson(plan: Plan): object {
       addressesOfDomains(spec).map((URL) => ({ URL, Service: spec.Name })),
     ),
     Gaps: gapsOf(plan),
-    Warnings: plan.warnings,
+    LeftData: plan.leftData,
+    Warnings: [...plan.leftData, ...plan.warnings],
     Problems: plan.problems,
   };
 }
@@ -120,6 +121,10 @@ export function dataLines(stack: string, places: readonly DataPlace[], width: nu
       `${path === undefined ? name : `${path} (volume ${name})`} of ${users.map((one) => shortName(stack, one)).join(', ')}: ${where}`,
   );
   return section('Data:', texts, '*', width);
+}
+
+export function leftDataLines({ leftData }: Plan, width: number): readonly string[] {
+  return section('Data that is left behind:', leftData, '!', width);
 }
 
 export function remarkLines({ warnings, problems }: Remarks, width: number): readonly string[] {

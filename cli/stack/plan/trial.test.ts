@@ -37,3 +37,17 @@ it.each([
 ])('accepts a further member of a cluster %s', async (_, services) => {
   expect(await problemsOf(services, false)).toEqual([]);
 });
+
+it.each([
+  ['drops the old service', { new: {} }, ['certain', 'as a successor']],
+  ['still has the old service', { db: on('h1'), new: {} }, ['certain']],
+])('takes the left data from the leader, for a file that %s', async (_, services, leftData) => {
+  const LeftData = [
+    { Text: 'certain', Replaced: '' },
+    { Text: 'as a successor', Replaced: 's_db' },
+  ];
+  const leader = { post: async () => ({ Warnings: ['certain'], Waiting: 0, Obstacle: '', LeftData }) };
+  const cluster = deployed(await wantedOf({ db: on('h1') }, { top }));
+  const plan = makePlan(await wantedOf(services, { top, cluster }), cluster, { prune: true });
+  expect(await tryPlan(leader as unknown as Client, plan, cluster)).toMatchObject({ leftData, warnings: [] });
+});

@@ -9,6 +9,7 @@ import {
   DEPENDS_ON_LABEL,
   dataMounts,
   dependenciesOf,
+  hasFeature,
   isOneOff,
   without,
 } from '../model.ts';
@@ -46,6 +47,8 @@ interface Forecast {
   readonly ObstacleKind?: ObstacleKind;
   /** The service of this stack whose database the step would serve too. */
   readonly Rival?: string;
+  /** With `Replaced`, an entry holds only if the step takes the place of that service. */
+  readonly LeftData?: readonly { readonly Text: string; readonly Replaced: string }[];
 }
 
 /** @returns the plan with the leader's remarks */
@@ -81,6 +84,10 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     };
   };
   const [warnings, problems] = [[...plan.warnings], [...plan.problems]];
+  const leftData = [...unknownLeftData(changed, cluster)];
+  const dropped = new Set(
+    [...plan.removedFirst, ...plan.removedLast, ...plan.orphans].map(({ Spec }) => Spec.Name),
+  );
   const tryStep = (step: Step) =>
     forecast(
       api,
@@ -109,9 +116,11 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
       `${Name}: ${text.replace('Error response from daemon: ', '').replaceAll(twin, Name)}`;
     try {
       await tryInheritedHomes(api, step, plan);
-      const { Warnings, Waiting, Obstacle, ObstacleKind, Rival } = await tryOrders(step);
+      const { Warnings, Waiting, Obstacle, ObstacleKind, Rival, LeftData = [] } = await tryOrders(step);
       const kind = ObstacleKind ?? kindFromOlder(Obstacle);
-      warnings.push(...Warnings.map(named));
+      const left = LeftData.filter(({ Replaced }) => ['', Name].includes(Replaced) || dropped.has(Replaced));
+      leftData.push(...left.map(({ Text }) => Text.replaceAll(twin, Name)));
+      warnings.push(...Warnings.filter((text) => !left.some(({ Text }) => Text === text)).map(named));
       if (Rival !== undefined) {
         problems.push(...rivalProblems(Rival, step, plan, named(Obstacle)));
       } else if (Waiting > 0 && kind !== 'passing') {
@@ -140,9 +149,29 @@ export async function tryPlan(api: Client, plan: Plan, cluster: ClusterState): P
     ...plan,
     prunedNetworks,
     steps: plan.steps.map((step) => revised.get(step) ?? step),
+    leftData,
     warnings,
     problems,
   };
+}
+
+/** A leader before 1.3.0 does not say what a service leaves behind. */
+function unknownLeftData(steps: readonly Step[], { nodes }: ClusterState): readonly string[] {
+  const leader = nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader);
+  if (leader === undefined || hasFeature(leader, 'data-rules')) {
+    return [];
+  }
+  const losesMount = ({ spec, stored }: Step) => {
+    const kept = new Set(dataMounts(spec).map(({ Source, Target }) => `${Source} ${Target}`));
+    const before = stored === undefined ? [] : dataMounts(stored.Spec);
+    return before.some(({ Source, Target, ReadOnly }) => !ReadOnly && !kept.has(`${Source} ${Target}`));
+  };
+  return steps
+    .filter(losesMount)
+    .map(
+      ({ spec }) =>
+        `${spec.Name} gets other mounts, and may leave data behind. To know more, upgrade the managers`,
+    );
 }
 
 /** The leader can try any other step as an update. This one is tried as a second service. */

@@ -17,7 +17,7 @@ import { hasDomains } from '../plan/domains.ts';
 import { withFileChanges } from '../plan/file_changes.ts';
 import { changesNothing, makePlan, type Plan, type PlanOptions } from '../plan/plan.ts';
 import { checkRights } from '../plan/rights.ts';
-import { dataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
+import { dataLines, leftDataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
 import { tryPlan } from '../plan/trial.ts';
 import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
 import { type Release, releasesAmong, specsOf } from '../releases.ts';
@@ -35,6 +35,7 @@ export const ROLLOUT_FLAGS = {
   detach: toggle('Exit immediately instead of waiting for the stack services to converge', 'd'),
   'dry-run': toggle('Show the plan and change nothing'),
   format: text('Print the plan as "json"'),
+  'keep-data': toggle('Change nothing if a service would leave data with files behind'),
   quiet: toggle('Suppress progress output', 'q'),
   'remove-files': toggle('Allow the removal of many shipped files from a writable folder'),
   'rollback-on-failure': toggle('If a service fails, return the whole stack to how it was'),
@@ -87,7 +88,8 @@ export async function rollOut(
     const cluster = await withForeignData(context.api, own, goal.wanted);
     const build = flags['dry-run'] ? undefined : goal.build;
     const plan = await checkedPlan(context, cluster, { ...goal, build }, last, flags['remove-files']);
-    await present(context, withOriginWarning(plan, goal, own), flags);
+    const shown = withOriginWarning(plan, goal, own);
+    await present(context, flags['keep-data'] ? keepingData(shown) : shown, flags);
     if (flags['dry-run']) {
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
@@ -130,6 +132,12 @@ function withOriginWarning(plan: Plan, { origin }: Goal, { data }: ClusterState)
     : { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...plan.warnings] };
 }
 
+function keepingData(plan: Plan): Plan {
+  const problem =
+    '--keep-data forbids leaving data behind. If that is intended, run the command without the flag';
+  return plan.leftData.length === 0 ? plan : { ...plan, problems: [...plan.problems, problem] };
+}
+
 /** A job that still runs belongs to an earlier command. It matters only if a service waits for it. */
 function watchedIn(plan: Plan) {
   const names = new Set(plan.steps.map(({ spec }) => spec.Name));
@@ -166,6 +174,7 @@ async function present(context: Context, plan: Plan, flags: RolloutFlags): Promi
   const asks = stdin.isTTY && stderr.isTTY && !flags.yes && !flags['dry-run'] && !changesNothing(plan);
   const cluster = await clusterName(context.api);
   const advice = traefikAdvice(plan, flags['dry-run']);
+  print(stderr, leftDataLines(plan, widthOf(stderr)));
   if (flags.format === 'json') {
     const json = { ...planJson(plan), Cluster: cluster, ...(advice.length > 0 && { Traefik: advice }) };
     print(stdout, [JSON.stringify(json)]);
@@ -177,10 +186,19 @@ async function present(context: Context, plan: Plan, flags: RolloutFlags): Promi
   if (plan.problems.length > 0) {
     throw new CliError('Nothing was changed.');
   }
-  if (asks && !/^y(?:es)?$/i.test(await readTyped(context, 'Go on? [y/N] ', context.interrupt.signal()))) {
-    throw new CliError('Nothing was changed.');
+  const questions = [...(plan.leftData.length > 0 ? [leavingQuestion(plan)] : []), 'Go on?'];
+  for (const question of asks ? questions : []) {
+    if (!/^y(?:es)?$/i.test(await readTyped(context, `${question} [y/N] `, context.interrupt.signal()))) {
+      throw new CliError('Nothing was changed.');
+    }
   }
   checkInterrupt(context);
+}
+
+/** The list may have scrolled away behind a long plan. */
+function leavingQuestion({ leftData: [first, ...others] }: Plan): string {
+  const more = others.length === 0 ? '' : ` The top of the plan names ${others.length} more.`;
+  return `${first}.${more}\nLeave this data behind?`;
 }
 
 type Ways = Pick<Setback, 'stack' | 'rollbackTo' | 'canGoBack'>;

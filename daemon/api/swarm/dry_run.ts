@@ -44,6 +44,7 @@ function writeDryRun(run: DryRun, imageWarnings: readonly string[]): object {
     Obstacle: run.obstacle,
     ObstacleKind: run.obstacleKind,
     Rival: run.rival,
+    LeftData: run.leftData?.map(({ text, replaced }) => ({ Text: text, Replaced: replaced })),
     Refusals: run.refusals.map(writeVerdict),
     OmittedRefusals: run.omittedRefusals,
     Notes: run.notes,

@@ -26,6 +26,7 @@ import { activeMoveOf } from '../../operations/move_records.ts';
 import { outlook } from '../../data/advice/outlook.ts';
 import { changeHome, noRecord } from '../../data/homes/change_home.ts';
 import { bindingCopies, copiesOf, homesProblem } from '../../data/homes/records.ts';
+import { departuresFrom, usersOf, withoutDepartures } from '../../data/homes/held_data.ts';
 import { isNodeAway } from '../../data/homes/absent_nodes.ts';
 import { isOnMirror } from '../../data/homes/mirror_records.ts';
 import { releaseHome } from '../../data/homes/release.ts';
@@ -49,6 +50,8 @@ interface Chosen {
   readonly name: string;
   readonly copy: Copy;
   readonly tasks: readonly Task[];
+  /** Services that have left a home which is still mounted. The release accepts that, and the home stays. */
+  readonly leavers: readonly string[];
 }
 
 export class HomeCalls {
@@ -95,8 +98,10 @@ export class HomeCalls {
     }
     return this.calls.write(context, (tx) => {
       const chosen = choose(tx, request);
-      for (const { name, copy } of chosen) {
-        if (copy.state === 'left') {
+      for (const { name, copy, leavers } of chosen) {
+        if (leavers.length > 0) {
+          changeHome(tx, 'given-up', name, withoutDepartures(tx, name, copy));
+        } else if (copy.state === 'left') {
           changeHome(tx, 'given-up', name, noRecord(copy.nodeId));
         } else {
           releaseHome(tx, name, copy);
@@ -125,12 +130,16 @@ function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly C
       );
     }
     const copy = chooseCopy(view, name, node);
+    const departures = usersOf(view, name, copy).length > 0 ? departuresFrom(view, name, copy) : [];
+    if (departures.length > 0) {
+      return { name, copy, tasks: [], leavers: departures.map(({ service }) => service) };
+    }
     if (copy.state === 'home' && isOnMirror(view, name, copy.nodeId) && !isNodeAway(view, copy.nodeId)) {
       throw precondition(
         `volume ${name} has a mirror: first remove its label ${MIRROR_LABEL}, or run \`skein volume mirror --off ${name}\``,
       );
     }
-    return { name, copy, tasks: dependants(view, name, copy) };
+    return { name, copy, tasks: dependants(view, name, copy), leavers: [] };
   });
 }
 
@@ -173,8 +182,11 @@ function dependants(view: ReadView, name: string, { nodeId, writers }: Copy): re
     .filter((task) => awaitedHomes(view, task).some((home) => home.name === name && home.nodeId === nodeId));
 }
 
-function questionText(sources: AdviceSources, { name, copy, tasks }: Chosen): string {
+function questionText(sources: AdviceSources, { name, copy, tasks, leavers }: Chosen): string {
   const data = `${dataText(name)} on ${copy.hostname}`;
+  if (leavers.length > 0) {
+    return `This accepts that ${listed(leavers)} may run without the earlier files of ${data}. It is still mounted, so it keeps its home. No task stops, and no file is deleted.`;
+  }
   if (copy.state === 'left') {
     return `This forgets the old ${data}. If its files still exist, a task may use them again.`;
   }
@@ -189,7 +201,10 @@ function questionText(sources: AdviceSources, { name, copy, tasks }: Chosen): st
 }
 
 /** It advises no removal, because a task may return to the copy at any time. */
-function resultText({ name, copy }: Chosen): string {
+function resultText({ name, copy, leavers }: Chosen): string {
+  if (leavers.length > 0) {
+    return `Accepted the change of ${listed(leavers)}. The ${dataText(name)} is still mounted, and keeps its home on ${copy.hostname}.`;
+  }
   if (copy.state === 'left') {
     return `Forgot ${dataText(name)} on ${copy.hostname}.`;
   }

@@ -20,7 +20,7 @@ import { judgeServers } from '../../data/homes/second_server.ts';
 import { withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../data/homes/lasting.ts';
 import { inheritHomes } from '../../data/homes/settle.ts';
-import { dataWarnings } from '../../data/advice/warnings.ts';
+import { dataWarnings, leftDataOf } from '../../data/advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { scanService } from '../../store/task_scans.ts';
@@ -161,6 +161,7 @@ export class ServiceCalls {
       throw secondServer(refusal.text);
     }
     const warnings = [...warningsOf(store.view, this.places, decided), ...shared];
+    const leftData = leftDataOf({ view: store.view, places: this.places }, service);
     const simulated = this.forecast(service, scanService(store, service.id), store.view);
     const forecast = await inSlices(clock, simulated, context.signal);
     const held = refusal && {
@@ -168,7 +169,7 @@ export class ServiceCalls {
       obstacle: refusal.text,
       rival: refusal.rival,
     };
-    return { spec: service.spec, warnings, ...forecast, ...held };
+    return { spec: service.spec, warnings, ...forecast, ...held, ...(leftData.length > 0 && { leftData }) };
   }
 
   async remove(request: Reference, context: CallContext): Promise<void> {
@@ -217,7 +218,8 @@ function warningsOf(
   places: VolumePlaces,
   { service, warnings }: ServiceResult,
 ): readonly string[] {
-  return [...warnings, ...dataWarnings({ view, places }, service)];
+  const left = leftDataOf({ view, places }, service).filter(({ replaced }) => replaced === '');
+  return [...left.map(({ text }) => text), ...warnings, ...dataWarnings({ view, places }, service)];
 }
 
 function decideCreation(

@@ -12,11 +12,13 @@ import { absence } from '../../../shared/task_volumes.ts';
 import type { ReadView } from '../../store/api.ts';
 import { homeClaims } from '../homes/claims.ts';
 import { globalServers } from '../homes/global_servers.ts';
+import { departuresFrom } from '../homes/held_data.ts';
 import { copyOn, isCopyRecord } from '../homes/records.ts';
 import { storedSharings } from '../homes/second_server.ts';
 import { mirrorOn } from '../homes/spares.ts';
 import { mirrorFacts } from '../mirrors/overview.ts';
 import { mirrorOf } from '../homes/mirror_records.ts';
+import { departureFinding } from '../words/left_data.ts';
 import { unmetLabels } from './advice_mirrors.ts';
 import { awaitedHomes, replicaName } from './waiters.ts';
 import { allows, constraintsOf, type HomeSources, siteOf } from '../homes/whereabouts.ts';
@@ -53,11 +55,15 @@ export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<D
     const texts = sharing.get(one.name);
     sharing.delete(one.name);
     const unmetLabel = one.state === 'mirror' ? undefined : unmet.get(`${one.nodeId} ${one.name}`);
+    const [departure] = one.record === undefined ? [] : departuresFrom(sources.view, one.name, one.record);
     return {
       ...described(sources.view, one, usage),
       ...(texts && { sharing: texts }),
       ...(one.mirror && { mirror: mirrorFacts(sources, one.mirror) }),
       ...(unmetLabel && { unmetLabel }),
+      ...(departure && {
+        abandonment: { text: departureFinding(departure), isDatabase: departure.data.isDatabase },
+      }),
     };
   });
   return { copies, omitted };

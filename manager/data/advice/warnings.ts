@@ -4,15 +4,28 @@ import type { Task } from '../../../shared/model/task.ts';
 import { BACKUP_LABEL } from '../../../shared/model/volumes/backup.ts';
 import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
 import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
+import type { LeftData } from '../../../shared/protocol/advice.ts';
 import { labelFlag } from '../../../shared/task_data.ts';
 import { unpinWays, waysText } from './advice.ts';
 import { excludeWarnings } from '../backup_status/backup_labels.ts';
 import { homeClaims, tieOf } from '../homes/claims.ts';
+import { departuresBy } from '../homes/held_data.ts';
 import { nextTasks } from '../homes/next_task.ts';
+import { departureText } from '../words/left_data.ts';
 import { hostsText } from '../words/waits.ts';
 import { type HomeSources, whereabouts } from '../homes/whereabouts.ts';
 
 const MAX_WARNINGS = 10;
+/** Of one service. The doctor names all. */
+const MAX_LEFT_DATA = 100;
+
+/** Databases come first. @param service as it will be stored */
+export function leftDataOf(sources: HomeSources, service: Service): readonly LeftData[] {
+  return departuresBy(sources, service)
+    .toSorted((a, b) => Number(b.data.isDatabase) - Number(a.data.isDatabase))
+    .slice(0, MAX_LEFT_DATA)
+    .map((one) => ({ text: departureText(one), replaced: one.isUncertain ? one.data.holder : '' }));
+}
 
 /** @param service as it will be stored */
 export function dataWarnings(sources: HomeSources, service: Service): readonly string[] {

@@ -123,6 +123,12 @@ export const HOME_CHANGES = [
     scenario: 'A person has given up a home whose files are missing, or a copy that is no home',
   },
   {
+    event: 'given-up',
+    from: ['home'],
+    to: 'same',
+    scenario: 'A person has accepted that a service runs without these files. They are still mounted',
+  },
+  {
     event: 'removed',
     from: RECORDED,
     to: 'none',

@@ -18,7 +18,9 @@ import type { VolumePlaces } from '../../store/volume_places.ts';
 import { inBatches } from '../../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
 import { withDatabase } from './one_server.ts';
+import { withLastUses } from './held_data.ts';
 import { adoptLasting } from './lasting.ts';
+import { nextTasks } from './next_task.ts';
 import { changeHome, noRecord } from './change_home.ts';
 import { type CopyRecord, copiesOf, copyOn, hasStarted, isCopyRecord, isOnNode, usersOn } from './records.ts';
 import { recordsOn, shutDown } from './release.ts';
@@ -85,6 +87,7 @@ export class HomeKeeper implements Startable {
       await store.update((tx) => {
         for (const record of batch.flatMap(({ id }) => tx.get('volume', id) ?? []).filter(isCopyRecord)) {
           keepRecord({ tx, places }, record, nodeId);
+          keepLastUses({ tx, places }, record.spec.name, nodeId);
         }
       });
     }
@@ -185,6 +188,13 @@ function keepRecord(
   }
 }
 
+function keepLastUses({ tx, places }: HomeWriter, name: string, nodeId: Id): void {
+  const copy = copyOn(tx, name, nodeId);
+  if (copy !== undefined) {
+    changeHome(tx, 'noted', name, withLastUses({ view: tx, places }, name, copy, tx.now));
+  }
+}
+
 /** Without its record, such a copy would look like a newer generation. */
 function mayBeMarked({ tx, places }: HomeWriter, name: string, { nodeId, nextMark }: Copy): boolean {
   const told = places.marks.get(nodeId, name);
@@ -249,11 +259,14 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
       return isSame && !hasReturned ? [] : [node.id];
     }
     case 'service':
+      if (change.action === 'remove') {
+        return homeNodesOf(view, change.object);
+      }
       // lasting.ts adds mounts to a spec and keeps its version.
       return change.action === 'update' &&
         (change.previous.specVersion !== change.object.specVersion ||
           !same(change.previous.spec.task.container.mounts, change.object.spec.task.container.mounts))
-        ? nodesOf(view, change.object)
+        ? [...nodesOf(view, change.object), ...homeNodesOf(view, change.object)]
         : [];
     case 'task': {
       const { serviceId, desiredState, nodeId } = change.object;
@@ -285,6 +298,13 @@ function nodesOf(view: ReadView, { id, spec }: Service): readonly Id[] {
   const mayHaveData = spec.task.container.mounts.length > 0 || followsCompose(spec);
   const tasks = mayHaveData ? view.tasksByService(id) : [];
   return tasks.filter(isLive).map(({ nodeId }) => nodeId);
+}
+
+/** Those of a stopped or removed service too. */
+function homeNodesOf(view: ReadView, service: Service): readonly Id[] {
+  const tasks = service.spec.task.container.mounts.length === 0 ? [] : nextTasks(view, service);
+  const names = new Set(tasks.flatMap(dataUses).map(({ name }) => name));
+  return [...names].flatMap((name) => copiesOf(view, name)).map(({ nodeId }) => nodeId);
 }
 
 function allNodes(view: ReadView): readonly Id[] {

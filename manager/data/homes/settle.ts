@@ -274,7 +274,7 @@ export function withWriter(view: ReadView, copy: Copy, task: Task): Copy {
   const isFull = copy.writers.length >= MAX_REMEMBERED_WRITERS;
   const writers = copy.writers
     .filter((one) => one !== known && !(isFull && view.byName('service', one.service).length === 0))
-    .concat({ service: task.serviceName, slot: task.slot, constraints })
+    .concat({ ...known, service: task.serviceName, slot: task.slot, constraints })
     .sort((a, b) => (a.service < b.service ? -1 : 1));
   const hostname = view.get('node', copy.nodeId)?.description?.hostname ?? copy.hostname;
   return { ...copy, hostname, writers };

@@ -20,8 +20,15 @@ export interface NodeVolume {
   readonly usedAt: number;
   /** Whether its files are those of a database server. Absent: it has none, or the node has not looked. */
   readonly isDatabase?: boolean;
+  /** Absent: the node has not looked, or is older than 1.3.0. */
+  readonly hasFiles?: boolean;
   /** A task has mounted it for its image, and the task's spec does not name it. */
   readonly unlisted?: { readonly taskId: string; readonly target: string };
+}
+
+/** Undefined if the node does not say. A node of 1.2.0 says whether data is a database only if it has files. */
+export function hasFiles(told: NodeVolume | undefined): boolean | undefined {
+  return told?.hasFiles ?? (told?.isDatabase === undefined ? undefined : true);
 }
 
 /** What a node has at a path that the leader asked for. */

@@ -62,6 +62,23 @@ export interface Writer {
   readonly slot: number;
   /** The last ones that allowed the node. Only others can move the home, so a changed label of a node cannot. */
   readonly constraints: readonly string[];
+  /** Absent until the node has seen files in the data. */
+  readonly lastUse?: LastUse;
+}
+
+/** How a writer last had its files. A spec that differs from it may leave them behind. */
+export interface LastUse {
+  /** In the container. */
+  readonly path: string;
+  /** Empty for a service outside a stack. */
+  readonly stack: string;
+  readonly image: string;
+  /** The known VOLUMEs of that image. */
+  readonly imagePaths: readonly string[];
+  /** When the leader first heard of files. */
+  readonly since: number;
+  /** When the service was removed. */
+  readonly endedAt?: number;
 }
 
 /** Undefined until every manager knows marks. */

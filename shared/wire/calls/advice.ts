@@ -65,6 +65,7 @@ export const dryRun = bytesCodec(
     refusals: run.refusals.map(encodeVerdict),
     notes: [...run.notes],
     rival: run.rival ?? '',
+    leftData: [...(run.leftData ?? [])],
     obstacleKind: run.obstacleKind && obstacles.encode(run.obstacleKind),
   }),
   (wire): DryRun => ({
@@ -84,5 +85,8 @@ export const dryRun = bytesCodec(
     omittedRefusals: wire.omittedRefusals,
     notes: wire.notes,
     ...(wire.rival !== '' && { rival: wire.rival }),
+    ...(wire.leftData.length > 0 && {
+      leftData: wire.leftData.map(({ text, replaced }) => ({ text, replaced })),
+    }),
   }),
 );

@@ -86,6 +86,7 @@ export const dataList = bytesCodec(
       sharing: [...(copy.sharing ?? [])],
       mirror: copy.mirror && encodeMirrorFacts(copy.mirror),
       unmetLabel: copy.unmetLabel,
+      abandonment: copy.abandonment,
     })),
     omitted,
   }),
@@ -111,6 +112,9 @@ export const dataList = bytesCodec(
       ...(copy.sharing.length > 0 && { sharing: copy.sharing }),
       ...(copy.mirror && { mirror: decodeMirrorFacts(copy.mirror) }),
       ...(copy.unmetLabel !== undefined && { unmetLabel: copy.unmetLabel }),
+      ...(copy.abandonment && {
+        abandonment: { text: copy.abandonment.text, isDatabase: copy.abandonment.isDatabase },
+      }),
     })),
     omitted,
   }),

@@ -214,6 +214,7 @@ function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
   return {
     isDatabase,
     plugin,
+    hasFiles: volume.hasFiles,
     name,
     createdAtUs: encodeTime(createdAt),
     usedAtUs: encodeTime(usedAt),
@@ -231,6 +232,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     ...(storage !== 'local' && { storage }),
     ...(wire.plugin !== undefined && { plugin: wire.plugin }),
     ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
+    ...(wire.hasFiles !== undefined && { hasFiles: wire.hasFiles }),
     ...(wire.unlisted && { unlisted: { taskId: wire.unlisted.taskId, target: wire.unlisted.target } }),
   };
 }

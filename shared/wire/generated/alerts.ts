@@ -1,6 +1,7 @@
 import type * as grpc from '@grpc/grpc-js';
 import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
 
+import type { Abandonment as _skein_v1_Abandonment, Abandonment__Output as _skein_v1_Abandonment__Output } from './skein/v1/Abandonment.ts';
 import type { Access as _skein_v1_Access, Access__Output as _skein_v1_Access__Output } from './skein/v1/Access.ts';
 import type { AcmeAccount as _skein_v1_AcmeAccount, AcmeAccount__Output as _skein_v1_AcmeAccount__Output } from './skein/v1/AcmeAccount.ts';
 import type { AcmeFailure as _skein_v1_AcmeFailure, AcmeFailure__Output as _skein_v1_AcmeFailure__Output } from './skein/v1/AcmeFailure.ts';
@@ -101,6 +102,8 @@ import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificat
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
+import type { LastUse as _skein_v1_LastUse, LastUse__Output as _skein_v1_LastUse__Output } from './skein/v1/LastUse.ts';
+import type { LeftData as _skein_v1_LeftData, LeftData__Output as _skein_v1_LeftData__Output } from './skein/v1/LeftData.ts';
 import type { ListConfigsResponse as _skein_v1_ListConfigsResponse, ListConfigsResponse__Output as _skein_v1_ListConfigsResponse__Output } from './skein/v1/ListConfigsResponse.ts';
 import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from './skein/v1/ListDataRequest.ts';
 import type { ListNetworksResponse as _skein_v1_ListNetworksResponse, ListNetworksResponse__Output as _skein_v1_ListNetworksResponse__Output } from './skein/v1/ListNetworksResponse.ts';
@@ -252,6 +255,7 @@ type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> 
 export interface ProtoGrpcType {
   skein: {
     v1: {
+      Abandonment: MessageTypeDefinition<_skein_v1_Abandonment, _skein_v1_Abandonment__Output>
       Access: MessageTypeDefinition<_skein_v1_Access, _skein_v1_Access__Output>
       AccessRole: EnumTypeDefinition
       AcmeAccount: MessageTypeDefinition<_skein_v1_AcmeAccount, _skein_v1_AcmeAccount__Output>
@@ -366,6 +370,8 @@ export interface ProtoGrpcType {
       Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
+      LastUse: MessageTypeDefinition<_skein_v1_LastUse, _skein_v1_LastUse__Output>
+      LeftData: MessageTypeDefinition<_skein_v1_LeftData, _skein_v1_LeftData__Output>
       ListConfigsResponse: MessageTypeDefinition<_skein_v1_ListConfigsResponse, _skein_v1_ListConfigsResponse__Output>
       ListDataRequest: MessageTypeDefinition<_skein_v1_ListDataRequest, _skein_v1_ListDataRequest__Output>
       ListNetworksResponse: MessageTypeDefinition<_skein_v1_ListNetworksResponse, _skein_v1_ListNetworksResponse__Output>

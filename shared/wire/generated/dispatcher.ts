@@ -93,6 +93,7 @@ import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificat
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
+import type { LastUse as _skein_v1_LastUse, LastUse__Output as _skein_v1_LastUse__Output } from './skein/v1/LastUse.ts';
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from './skein/v1/LogRetention.ts';
@@ -323,6 +324,7 @@ export interface ProtoGrpcType {
       Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
+      LastUse: MessageTypeDefinition<_skein_v1_LastUse, _skein_v1_LastUse__Output>
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LogRetention: MessageTypeDefinition<_skein_v1_LogRetention, _skein_v1_LogRetention__Output>

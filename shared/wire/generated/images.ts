@@ -110,6 +110,7 @@ import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Ou
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { KeptImage as _skein_v1_KeptImage, KeptImage__Output as _skein_v1_KeptImage__Output } from './skein/v1/KeptImage.ts';
 import type { KeptImages as _skein_v1_KeptImages, KeptImages__Output as _skein_v1_KeptImages__Output } from './skein/v1/KeptImages.ts';
+import type { LastUse as _skein_v1_LastUse, LastUse__Output as _skein_v1_LastUse__Output } from './skein/v1/LastUse.ts';
 import type { LeavingReplica as _skein_v1_LeavingReplica, LeavingReplica__Output as _skein_v1_LeavingReplica__Output } from './skein/v1/LeavingReplica.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LogRetention as _skein_v1_LogRetention, LogRetention__Output as _skein_v1_LogRetention__Output } from './skein/v1/LogRetention.ts';
@@ -361,6 +362,7 @@ export interface ProtoGrpcType {
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       KeptImage: MessageTypeDefinition<_skein_v1_KeptImage, _skein_v1_KeptImage__Output>
       KeptImages: MessageTypeDefinition<_skein_v1_KeptImages, _skein_v1_KeptImages__Output>
+      LastUse: MessageTypeDefinition<_skein_v1_LastUse, _skein_v1_LastUse__Output>
       LeavingReplica: MessageTypeDefinition<_skein_v1_LeavingReplica, _skein_v1_LeavingReplica__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LogRetention: MessageTypeDefinition<_skein_v1_LogRetention, _skein_v1_LogRetention__Output>

@@ -72,6 +72,7 @@ import type { IssuedCertificate as _skein_v1_IssuedCertificate, IssuedCertificat
 import type { Issuers as _skein_v1_Issuers, Issuers__Output as _skein_v1_Issuers__Output } from './skein/v1/Issuers.ts';
 import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Output } from './skein/v1/JobRun.ts';
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
+import type { LastUse as _skein_v1_LastUse, LastUse__Output as _skein_v1_LastUse__Output } from './skein/v1/LastUse.ts';
 import type { ListedMirror as _skein_v1_ListedMirror, ListedMirror__Output as _skein_v1_ListedMirror__Output } from './skein/v1/ListedMirror.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
 import type { LostNode as _skein_v1_LostNode, LostNode__Output as _skein_v1_LostNode__Output } from './skein/v1/LostNode.ts';
@@ -254,6 +255,7 @@ export interface ProtoGrpcType {
       Issuers: MessageTypeDefinition<_skein_v1_Issuers, _skein_v1_Issuers__Output>
       JobRun: MessageTypeDefinition<_skein_v1_JobRun, _skein_v1_JobRun__Output>
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
+      LastUse: MessageTypeDefinition<_skein_v1_LastUse, _skein_v1_LastUse__Output>
       ListedMirror: MessageTypeDefinition<_skein_v1_ListedMirror, _skein_v1_ListedMirror__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>
       LostNode: MessageTypeDefinition<_skein_v1_LostNode, _skein_v1_LostNode__Output>

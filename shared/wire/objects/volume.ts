@@ -1,8 +1,9 @@
 // Codec of the records of volumes and bound folders.
 import type { Storage } from '../../model/volumes/storage.ts';
-import type { Copy, Volume } from '../../model/volumes/volume.ts';
+import type { Copy, LastUse, Volume } from '../../model/volumes/volume.ts';
 import { decodeTime, encodeTime, enumCodec, integer, nonEmpty, required } from '../fields.ts';
 import type { CopyState__Output } from '../generated/skein/v1/CopyState.ts';
+import type { LastUse__Output } from '../generated/skein/v1/LastUse.ts';
 import type { Storage__Output } from '../generated/skein/v1/Storage.ts';
 import type { Volume__Output } from '../generated/skein/v1/Volume.ts';
 import type { VolumeCopy__Output } from '../generated/skein/v1/VolumeCopy.ts';
@@ -26,11 +27,34 @@ const copyState = enumCodec<CopyState__Output, Copy['state']>()({
   COPY_STATE_LEFT: 'left',
 });
 
+function encodeLastUse({ since, endedAt, ...use }: LastUse): Encoded<LastUse__Output> {
+  return {
+    ...use,
+    sinceUs: encodeTime(since),
+    endedAtUs: endedAt === undefined ? undefined : encodeTime(endedAt),
+  };
+}
+
+function decodeLastUse({ path, stack, image, imagePaths, sinceUs, endedAtUs }: LastUse__Output): LastUse {
+  return {
+    path,
+    stack,
+    image,
+    imagePaths,
+    since: decodeTime(sinceUs, 'LastUse.since'),
+    ...(endedAtUs !== undefined && { endedAt: decodeTime(endedAtUs, 'LastUse.ended_at') }),
+  };
+}
+
 function encodeCopy({ restoredAt, beganAt, ...copy }: Copy): Encoded<VolumeCopy__Output> {
   return {
     ...copy,
     state: copyState.encode(copy.state),
     storage: storageCodec.encode(copy.storage),
+    writers: copy.writers.map((writer) => ({
+      ...writer,
+      lastUse: writer.lastUse && encodeLastUse(writer.lastUse),
+    })),
     backup: copy.backup && encodeOutcome(copy.backup),
     mark: copy.mark,
     nextMark: copy.nextMark,
@@ -48,10 +72,11 @@ function decodeCopy(wire: VolumeCopy__Output): Copy {
     hostname: wire.hostname,
     state: copyState.decode(wire.state, 'VolumeCopy.state'),
     storage: storageCodec.decode(wire.storage, 'VolumeCopy.storage'),
-    writers: wire.writers.map(({ service, slot, constraints }) => ({
+    writers: wire.writers.map(({ service, slot, constraints, lastUse }) => ({
       service,
       slot: integer(slot, 'VolumeWriter.slot'),
       constraints,
+      ...(lastUse && { lastUse: decodeLastUse(lastUse) }),
     })),
     apart: wire.apart,
     ...(wire.isDatabase && { isDatabase: true }),

@@ -515,6 +515,11 @@ const moveWork = record<MoveWork>({
   setAside: fc.array(text),
 });
 
+const lastUse = record<NonNullable<Writer['lastUse']>>(
+  { path: text, stack: text, image: text, imagePaths: fc.array(text), since: time, endedAt: time },
+  ['endedAt'],
+);
+
 export const volume: Arbitrary<Volume> = record<Volume>(
   {
     id,
@@ -527,7 +532,11 @@ export const volume: Arbitrary<Volume> = record<Volume>(
         hostname: text,
         state: fc.constantFrom('planned', 'home', 'left'),
         storage: fc.constantFrom('local', 'shared', 'none'),
-        writers: fc.array(record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text) })),
+        writers: fc.array(
+          record<Writer>({ service: text, slot: fc.nat(), constraints: fc.array(text), lastUse }, [
+            'lastUse',
+          ]),
+        ),
         apart: fc.array(text),
         backup: backupOutcome,
         isDatabase: fc.constant(true),

@@ -48,6 +48,7 @@ const nodeVolumes = list(
       createdAt: time,
       usedAt: time,
       isDatabase: fc.boolean(),
+      hasFiles: fc.boolean(),
       unlisted: fc.record({ taskId: id, target: id }, plain),
     },
     { ...plain, requiredKeys: ['name', 'createdAt', 'usedAt'] },

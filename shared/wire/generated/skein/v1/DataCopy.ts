@@ -3,6 +3,7 @@
 import type { DataState as _skein_v1_DataState, DataState__Output as _skein_v1_DataState__Output } from '../../skein/v1/DataState.ts';
 import type { Way as _skein_v1_Way, Way__Output as _skein_v1_Way__Output } from '../../skein/v1/Way.ts';
 import type { MirrorFacts as _skein_v1_MirrorFacts, MirrorFacts__Output as _skein_v1_MirrorFacts__Output } from '../../skein/v1/MirrorFacts.ts';
+import type { Abandonment as _skein_v1_Abandonment, Abandonment__Output as _skein_v1_Abandonment__Output } from '../../skein/v1/Abandonment.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface DataCopy {
@@ -20,9 +21,11 @@ export interface DataCopy {
   'beganAtUs'?: (number | string | Long);
   'mirror'?: (_skein_v1_MirrorFacts | null);
   'unmetLabel'?: (string);
+  'abandonment'?: (_skein_v1_Abandonment | null);
   '_beganAtUs'?: "beganAtUs";
   '_mirror'?: "mirror";
   '_unmetLabel'?: "unmetLabel";
+  '_abandonment'?: "abandonment";
 }
 
 export interface DataCopy__Output {
@@ -40,7 +43,9 @@ export interface DataCopy__Output {
   'beganAtUs'?: (number);
   'mirror'?: (_skein_v1_MirrorFacts__Output | null);
   'unmetLabel'?: (string);
+  'abandonment'?: (_skein_v1_Abandonment__Output | null);
   '_beganAtUs'?: "beganAtUs";
   '_mirror'?: "mirror";
   '_unmetLabel'?: "unmetLabel";
+  '_abandonment'?: "abandonment";
 }

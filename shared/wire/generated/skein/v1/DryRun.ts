@@ -4,6 +4,7 @@ import type { ServiceSpec as _skein_v1_ServiceSpec, ServiceSpec__Output as _skei
 import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _skein_v1_NodeForecast__Output } from '../../skein/v1/NodeForecast.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from '../../skein/v1/NodeVerdict.ts';
 import type { ObstacleKind as _skein_v1_ObstacleKind, ObstacleKind__Output as _skein_v1_ObstacleKind__Output } from '../../skein/v1/ObstacleKind.ts';
+import type { LeftData as _skein_v1_LeftData, LeftData__Output as _skein_v1_LeftData__Output } from '../../skein/v1/LeftData.ts';
 
 export interface DryRun {
   'spec'?: (_skein_v1_ServiceSpec | null);
@@ -16,6 +17,7 @@ export interface DryRun {
   'notes'?: (string)[];
   'rival'?: (string);
   'obstacleKind'?: (_skein_v1_ObstacleKind);
+  'leftData'?: (_skein_v1_LeftData)[];
   '_obstacleKind'?: "obstacleKind";
 }
 
@@ -30,5 +32,6 @@ export interface DryRun__Output {
   'notes': (string)[];
   'rival': (string);
   'obstacleKind'?: (_skein_v1_ObstacleKind__Output);
+  'leftData': (_skein_v1_LeftData__Output)[];
   '_obstacleKind'?: "obstacleKind";
 }

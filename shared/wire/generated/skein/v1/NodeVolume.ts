@@ -12,9 +12,11 @@ export interface NodeVolume {
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount | null);
   'plugin'?: (string);
+  'hasFiles'?: (boolean);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
   '_plugin'?: "plugin";
+  '_hasFiles'?: "hasFiles";
 }
 
 export interface NodeVolume__Output {
@@ -25,7 +27,9 @@ export interface NodeVolume__Output {
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount__Output | null);
   'plugin'?: (string);
+  'hasFiles'?: (boolean);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
   '_plugin'?: "plugin";
+  '_hasFiles'?: "hasFiles";
 }

@@ -1,0 +1,47 @@
+// The sentences about data that a service leaves behind, for the plan, the API's warnings and the doctor. Pure.
+import { dataText } from '../../../shared/model/volumes/volume.ts';
+import { shellWord } from '../../../shared/text.ts';
+import type { Departure } from '../homes/left_data.ts';
+
+/** Without a full stop, like other warnings. */
+export function departureText(departure: Departure): string {
+  const { data, service } = departure;
+  const what = data.isDatabase ? 'database' : 'files';
+  const owner = service === data.holder ? `its ${what}` : `the ${what} of ${data.holder}`;
+  const where = data.site === undefined ? '' : ` on ${data.site.hostname}`;
+  const left = `${service} leaves ${owner} behind in ${dataText(data.name)}${where}`;
+  return `${left}: ${changeText(departure)}. To keep the data, ${wayBack(departure)}`;
+}
+
+export function departureFinding(departure: Departure): string {
+  const { name, site } = departure.data;
+  const release = `skein volume release --node ${shellWord(site?.hostname ?? '')} ${shellWord(name)}`;
+  return `${departureText(departure)}. If the change is intended, run \`${release}\`.`;
+}
+
+function changeText({ data: { lastUse }, change }: Departure): string {
+  switch (change.kind) {
+    case 'volume':
+      return change.name === undefined
+        ? `it has no data at ${lastUse.path} any more`
+        : `it has ${dataText(change.name)} at ${lastUse.path} instead`;
+    case 'path':
+      return `the mount has moved to ${change.path}, and its program may still look at ${lastUse.path}`;
+    case 'image':
+      return `its new image keeps data in ${change.path}, and may ignore ${lastUse.path}`;
+    case 'node':
+      return 'it has another copy of that name on another node, which begins empty';
+  }
+}
+
+function wayBack({ data: { name, site, lastUse }, change }: Departure): string {
+  switch (change.kind) {
+    case 'volume':
+    case 'path':
+      return `mount ${name} at ${lastUse.path}`;
+    case 'image':
+      return `use the earlier image, or set the program's data folder to ${lastUse.path}`;
+    case 'node':
+      return `let it run on ${site?.hostname}`;
+  }
+}
