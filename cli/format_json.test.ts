@@ -130,6 +130,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
   'volume mirror': 'shows progress: volume ls --cluster has the data',
   'volume move': 'shows progress: volume moves has the data',
   'volume promote': 'says in words what happens next: volume ls --cluster has the data',
+  'volume use': 'says in words what happens next: volume ls --cluster has the data',
   'volume release': 'says in words what happens next: volume ls --cluster has the data',
   'volume rm': ID,
   create: ID,

@@ -344,6 +344,7 @@ const VOLUME: Group = {
     promote: leaf('Go on with a mirror that may lack writes', () => import('./volume/promote.ts')),
     prune: leaf('Remove unused local volumes', () => import('./volume/prune.ts')),
     release: leaf('Let tasks start without their data', () => import('./volume/release.ts')),
+    use: leaf('Go on with another copy of data', () => import('./volume/use.ts')),
     restore: leaf('Bring data back from a backup', () => import('./volume/restore.ts')),
     rm: leaf('Remove one or more volumes', () => import('./volume/rm.ts'), 'remove'),
   },

@@ -25,7 +25,7 @@ const DEPLOY = {
   Backup: 'Begin DescribeData',
   Control: `CreateService UpdateService RemoveService TryCreateService TryUpdateService PromoteService RebalanceService
     CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData
-    ChangeMirror PromoteMirror CreateNetwork RemoveNetwork CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig`,
+    UseData ChangeMirror PromoteMirror CreateNetwork RemoveNetwork CreateSecret UpdateSecret RemoveSecret CreateConfig UpdateConfig RemoveConfig`,
 };
 
 function rows(role: Role, services: Readonly<Record<string, string>>): (readonly [string, Role])[] {

@@ -19,6 +19,7 @@ import { OperationCalls } from './calls/operations.ts';
 import { ServiceCalls } from './calls/services.ts';
 import { StackCalls } from './calls/stacks.ts';
 import { TaskCalls } from './calls/tasks.ts';
+import { useData } from './calls/use_data.ts';
 import { promote } from './calls/rollouts.ts';
 
 type Call<Name extends keyof ControlService> = ControlService[Name];
@@ -45,6 +46,7 @@ export class ControlApi implements ControlService, DataCatalogService {
   readonly removeService: Call<'removeService'>;
   readonly listData: Call<'listData'>;
   readonly releaseData: Call<'releaseData'>;
+  readonly useData: Call<'useData'>;
   readonly moveData: Call<'moveData'>;
   readonly locateData: DataCatalogService['locateData'];
   readonly listDataMoves: Call<'listDataMoves'>;
@@ -128,6 +130,7 @@ export class ControlApi implements ControlService, DataCatalogService {
     const homes = new HomeCalls(runner, dependencies.volumes);
     this.listData = (request, context) => homes.list(request, context);
     this.releaseData = (request, context) => homes.release(request, context);
+    this.useData = (request, context) => useData(runner, dependencies.volumes, request, context);
 
     const dataMoves = new DataMoveCalls(runner, dependencies);
     this.moveData = (request, context) => dataMoves.move(request, context);

@@ -1,11 +1,14 @@
 // What the nodes have at a path. The scheduler asks, and the dispatcher carries questions and answers. It is in memory
 // only, and soon forgotten, because people make and remove folders.
+import { poll } from '../../shared/async/poll.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import { MAX_OPEN_PATHS, type PathFinding } from '../../shared/model/volumes/node_volumes.ts';
 
 /** Enough for a sleeping disk. A node that is slower counts as not asked. */
 const ANSWER_LIMIT_MS = 15_000;
 const ANSWERS_KEPT_MS = 5_000;
+const ANSWER_WAIT = { everyMs: 20, limitMs: ANSWER_LIMIT_MS + 1_000 };
 
 /** By node. Nodes that are away, or older than 1.1.0, are missing. */
 export type Findings = ReadonlyMap<Id, PathFinding>;
@@ -41,6 +44,34 @@ export class PathSurvey {
       this.advance(now);
     }
     return this.closed.get(path)?.findings;
+  }
+
+  /** The answers that are still kept. It asks nobody. */
+  known(path: string, now: number): Findings | undefined {
+    this.advance(now);
+    return this.closed.get(path)?.findings;
+  }
+
+  /** For a person's command, which may come right after the files were copied. So no kept answer counts. */
+  async askAnew(
+    time: { readonly clock: Clock; readonly now: () => number; readonly signal: AbortSignal },
+    paths: readonly string[],
+  ): Promise<ReadonlyMap<string, Findings>> {
+    const { clock, now, signal } = time;
+    const found = new Map<string, Findings>();
+    for (const path of paths) {
+      this.closed.delete(path);
+    }
+    await poll({ clock, signal, ...ANSWER_WAIT }, () => {
+      for (const path of paths.filter((one) => !found.has(one))) {
+        const findings = this.ask(path, now());
+        if (findings !== undefined) {
+          found.set(path, findings);
+        }
+      }
+      return paths.every((path) => found.has(path)) || undefined;
+    });
+    return found;
   }
 
   answer(nodeId: Id, finding: PathFinding): void {

@@ -1,15 +1,12 @@
 // Judges where the cluster's data is: copies that were left behind, and services that share a name but not the files. Pure.
 import { namesText } from '../formats/amount_text.ts';
 import type { Service } from '../model/service.ts';
-import { dataText, isFolder } from '../model/volumes/volume.ts';
+import { dataText, isFolder, nameBeforeAside } from '../model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../protocol/data.ts';
 import { type Finding, START_DAEMON } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */
 const SHOWN = { check: 'data', node: '', command: 'skein volume ls --cluster' } as const;
-
-/** The name that a volume gets when a move or a restore brings another of its name. */
-const ASIDE_NAME = /\.before-\w{8}$/;
 
 export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const left = copies.filter(({ state, users }) => state === 'left' && users.length === 0);
@@ -17,7 +14,7 @@ export function checkData(copies: readonly DataCopy[]): readonly Finding[] {
   const split = new Map(copies.filter(({ apart }) => apart.length > 0).map((copy) => [copy.name, copy]));
   const drained = copies.filter(({ state, absence }) => state === 'home' && absence === 'drained');
   const aside = copies.filter(
-    ({ name, state, users }) => state === 'copy' && users.length === 0 && ASIDE_NAME.test(name),
+    ({ name, state, users }) => state === 'copy' && users.length === 0 && nameBeforeAside(name) !== undefined,
   );
   const shared = new Map(copies.filter(({ state }) => state === 'shared').map((copy) => [copy.name, copy]));
   const local = copies.filter(({ name, state }) => !isFolder(name) && (state === 'home' || state === 'copy'));

@@ -150,6 +150,8 @@ export interface ControlService {
 
   listData(request: ListDataRequest, context: CallContext): Promise<DataList>;
   releaseData(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease>;
+  /** Makes the copy on `node` the home. Without a node, there must be only one copy to choose. */
+  useData(request: ReleaseDataRequest, context: CallContext): Promise<DataRelease>;
   moveData(request: MoveDataRequest, context: CallContext): Promise<DataMoves>;
   listDataMoves(context: CallContext): Promise<DataMoves>;
   /** @param request names one of the move's volumes */

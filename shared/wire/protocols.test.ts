@@ -205,6 +205,10 @@ const control: Cases<typeof controlMethods> = {
   ],
   getRollout: [reference, model.rollout],
   removeStack: [record({ name: values.text, author: values.text, isUnderWay: fc.boolean() }), done],
+  useData: [
+    record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
+    record({ notes: values.texts }),
+  ],
   releaseData: [
     record({ names: values.texts, node: values.text, dryRun: fc.boolean() }),
     record({ notes: values.texts }),

@@ -207,6 +207,8 @@ describe('data and domains', () => {
     await bed.run('access', 'allow', 'shop', 'volume=*', 'bind=/srv/shop');
     await refused('POST /skein/volumes/release', { Names: ['shop_data', name] });
     await refused('POST /skein/volumes/release?dryRun=1', { Names: [name] });
+    await refused('POST /skein/volumes/use', { Names: ['shop_data', name] });
+    await refused('POST /skein/volumes/use?dryRun=1', { Names: [`${name}.before-abcd1234`] });
     await refused('POST /skein/backups/dump', { Names: [name] });
   });
 

@@ -88,6 +88,7 @@ const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   'volume mirror': ['v2'],
   'volume move': ['v2', 'h2'],
   'volume release': ['v2'],
+  'volume use': ['v2'],
   'volume restore': ['v2'],
   commit: ['c1'],
   cp: ['c1:/etc', '-'],

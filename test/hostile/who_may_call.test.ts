@@ -74,6 +74,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
       'PromoteService',
       'ListData',
       'ReleaseData',
+      'UseData',
       'MoveData',
       'ListDataMoves',
       'ListMirrors',

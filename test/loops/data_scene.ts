@@ -6,7 +6,7 @@ import { readSettings } from '../../daemon/api/backups/json.ts';
 import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
 import { changeBackups, recordBackup } from '../../manager/data/backups/records.ts';
 import { commitRestore, planRestore } from '../../manager/data/backups/restore_plan.ts';
-import { copiesOf } from '../../manager/data/homes/records.ts';
+import { copiesOf, copyOn } from '../../manager/data/homes/records.ts';
 import { putCopy } from '../support/put_copy.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
@@ -60,11 +60,48 @@ export async function checkUsage(words: readonly string[]): Promise<void> {
 export class DataScene extends OperatedLoops {
   /** What the repository has, newest first. */
   private saved: RepositoryContents['data'] = [];
+  /** What the nodes answer when the leader asks, by the id of the node and the name. Else a record or a report says it. */
+  readonly files = new Map<`${string} ${string}`, 'files' | 'empty' | 'none'>();
   private readonly mover = moveRunner(this, () => QUICK_STEPS);
 
   override async start(nodes: number): Promise<void> {
     await super.start(nodes);
     await this.mover.start();
+  }
+
+  /** From now on, the nodes that are up say what they have under a name. */
+  answerQuestions(): void {
+    this.volumes.paths.connect((path) => {
+      const { view } = this.store;
+      const ready = [...view.all('node')]
+        .filter(({ status }) => status.state === 'ready')
+        .map(({ id }) => id);
+      for (const id of ready) {
+        const isKnown = copyOn(view, path, id) !== undefined || this.volumes.get(id, path) !== undefined;
+        const found = this.files.get(`${id} ${path}`) ?? (isKnown ? 'files' : 'none');
+        const finding = {
+          path,
+          exists: found !== 'none',
+          dataId: found === 'files' ? id : '',
+          ...(found === 'empty' && { isEmptyFolder: true as const }),
+        };
+        queueMicrotask(() => this.volumes.paths.answer(id, finding));
+      }
+      return ready;
+    });
+  }
+
+  /** For a call that waits for the answers of the nodes. */
+  async answered<T>(call: () => Promise<T>): Promise<T> {
+    this.answerQuestions();
+    const result = call();
+    await Promise.allSettled([result, this.clock.advance(1_000)]);
+    return result;
+  }
+
+  async use(names: readonly string[], node = '', dryRun = false): Promise<string> {
+    const { notes } = await this.answered(() => this.api.useData({ names, node, dryRun }, CONTEXT));
+    return notes.join('\n');
   }
 
   override async stop(): Promise<void> {
@@ -176,6 +213,8 @@ export class DataScene extends OperatedLoops {
       }
       case 'volume release':
         return this.api.releaseData({ names, node, dryRun: false }, CONTEXT);
+      case 'volume use':
+        return this.use(names, node);
       case 'volume promote':
         return this.api.promoteMirror({ name: last, node, dryRun: false }, CONTEXT);
       case 'backup now':

@@ -311,6 +311,31 @@ export class LocalVolumes {
     });
   }
 
+  /** Gives a volume that was set aside its name back, if it exists. A volume that has the name is set aside under this id. */
+  takeBack(aside: string, name: string, id: string): Promise<void> {
+    return this.definitions.run(name, async () => {
+      const chosen = await this.fromDisk(aside);
+      const present = await this.fromDisk(name);
+      if (chosen === undefined) {
+        return;
+      }
+      for (const one of [aside, name]) {
+        const users = [...(await mountsBelow(join(this.directory, one))), ...this.runningOn(one)];
+        if (users.length > 0) {
+          throw volumeNotReplaced(one, users);
+        }
+      }
+      if (present !== undefined) {
+        await this.records.rename(present, asideName(name, id));
+        // Its mark counts only under the old name.
+        await this.records.reread(asideName(name, id));
+      }
+      await this.records.rename(chosen, name);
+      await syncDirectory(this.directory);
+      this.changed();
+    });
+  }
+
   /** The containers that have the volume mounted. */
   runningOn(name: string): readonly string[] {
     return this.users.runningOn(name);
@@ -554,7 +579,11 @@ export class LocalVolumes {
 }
 
 function asideName(name: string, id: string): string {
-  return `${name.slice(0, ASIDE.nameLength)}.before-${id.slice(0, ASIDE.idLength)}`;
+  return `${name.slice(0, ASIDE.nameLength)}${asideSuffix(id)}`;
+}
+
+export function asideSuffix(id: string): string {
+  return `.before-${id.slice(0, ASIDE.idLength)}`;
 }
 
 /** The id of the container as clients see it. */

@@ -66,15 +66,20 @@ export class NodeData {
     return this.databases.describe(data, named, live);
   }
 
-  async findPath(path: string): Promise<PathFinding> {
-    const storage = await storageAt(path).catch(() => undefined);
-    const hasData = storage === 'local' && (await hasEntries(path));
-    return {
-      path,
-      exists: storage !== undefined,
-      dataId: hasData ? await folderId(path) : '',
-      ...(storage === 'local' && !hasData && { isEmptyFolder: true }),
-    };
+  /** @param name a path, or the name of a volume */
+  async findPath(name: string): Promise<PathFinding> {
+    if (isFolder(name)) {
+      return findingAt(name);
+    }
+    const volume = (await this.dependencies.volumes.list()).find((one) => one.name === name);
+    if (volume === undefined) {
+      return { path: name, exists: false, dataId: '' };
+    }
+    // A disk of its own is mounted only while a container uses it, so its files cannot be seen.
+    const isUnseen = boundPath(volume) === undefined && planOf(volume).fileSystem !== undefined;
+    return isUnseen
+      ? { path: name, exists: true, dataId: '' }
+      : { ...(await findingAt(boundPath(volume) ?? volume.mountpoint)), path: name };
   }
 
   onChange(listener: (isUrgent?: boolean) => void): () => void {
@@ -128,6 +133,17 @@ export class NodeData {
       listener();
     }
   }
+}
+
+async function findingAt(path: string): Promise<PathFinding> {
+  const storage = await storageAt(path).catch(() => undefined);
+  const hasData = storage === 'local' && (await hasEntries(path));
+  return {
+    path,
+    exists: storage !== undefined,
+    dataId: hasData ? await folderId(path) : '',
+    ...(storage === 'local' && !hasData && { isEmptyFolder: true }),
+  };
 }
 
 async function folderId(path: string): Promise<string> {

@@ -160,6 +160,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /skein/volumes/of-stack': deploy(own(find.stackInQuery)),
   'DELETE /skein/volumes/of-stack': deploy(own(find.stackInQuery)),
   'POST /skein/volumes/release': deploy('manager'),
+  'POST /skein/volumes/use': deploy('manager'),
   'GET /skein/volumes/moves': view('cluster'),
   'POST /skein/volumes/moves': deploy('manager'),
   'DELETE /skein/volumes/moves/:name': deploy('manager'),

@@ -44,7 +44,8 @@ export function actionIn(call: Call): string {
 
 /** Other routes ignore the parameter, so no call can hide by it. */
 export function isTrial({ path, query }: Call): boolean {
-  return ['/skein/volumes/release', '/skein/mirrors/promote'].includes(path) && query.boolean('dryRun');
+  const withTrial = ['/skein/volumes/release', '/skein/volumes/use', '/skein/mirrors/promote'];
+  return withTrial.includes(path) && query.boolean('dryRun');
 }
 
 /** All that the call names, as the client wrote it. */
@@ -74,6 +75,10 @@ export function detailOf({ path, query, body }: Call, answer: unknown): string {
       return query.boolean('underWay') ? 'the removal is under way' : '';
     case '/skein/volumes/moves':
       return texts(['to', fieldOf(body, 'To')]).join(' ');
+    case '/skein/volumes/use':
+      return texts(fieldOf(body, 'Node'))
+        .map((node) => `on ${node}`)
+        .join('');
     case '/skein/mirrors':
       return ['Off', 'Force']
         .filter((name) => fieldOf(body, name) === true)

@@ -1,5 +1,6 @@
-// /skein/volumes lists the data of all nodes, and /skein/volumes/release gives up a home. /skein/volumes/sizes is how a
-// manager asks each node. /skein/volumes/of-stack serves `stack rm`, and /skein/volumes/shipped the plan of a deploy.
+// /skein/volumes lists the data of all nodes. /skein/volumes/release gives up a home, and /skein/volumes/use chooses one.
+// /skein/volumes/sizes is how a manager asks each node. /skein/volumes/of-stack serves `stack rm`, and /skein/volumes/shipped
+// the plan of a deploy.
 import type { FastifyInstance } from 'fastify';
 import { PROJECT_PATH_LABEL } from '../../../shared/api/shipped_files.ts';
 import { EXTERNAL_LABEL } from '../../../shared/api/stack_names.ts';
@@ -44,6 +45,15 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
     const { notes } = await control
       .releaseData({ names: asked.strings('Names'), node: asked.string('Node'), dryRun }, context)
       .catch(nameOldLeader('releasing a volume', control, context));
+    return { Notes: notes };
+  });
+
+  app.post('/skein/volumes/use', async (request, reply) => {
+    const [control, context, asked] = [node.control(), callContext(reply), body(request, 'Use')];
+    const dryRun = new Query(request).boolean('dryRun');
+    const { notes } = await control
+      .useData({ names: asked.strings('Names'), node: asked.string('Node'), dryRun }, context)
+      .catch(nameOldLeader('choosing a copy', control, context));
     return { Notes: notes };
   });
 

@@ -57,7 +57,9 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
   }
   if (isRemoved(on, copy, told)) {
     if (hasRestoredWriter(tx, copy)) {
-      changeHome(tx, 'noted', name, { ...copy, trouble: 'missing' });
+      // A person may have put files back by hand, into a new volume of that name.
+      const trouble = places.get(nodeId, name) === undefined ? 'missing' : 'other';
+      changeHome(tx, 'noted', name, { ...copy, trouble });
     } else {
       changeHome(tx, 'removed', name, noRecord(nodeId));
     }
@@ -78,7 +80,8 @@ export function ordersFor(sources: HomeSources, nodeId: Id): readonly MarkOrder[
     const { name } = spec;
     const told = places.marks.get(nodeId, name);
     if (copy.state === 'home' && copy.storage === 'local' && copy.nextMark !== undefined) {
-      orders.push({ action: 'stamp', name, mark: copy.nextMark });
+      const { nextMark: mark, chosen } = copy;
+      orders.push({ action: 'stamp', name, mark, ...(chosen !== undefined && { chosen }) });
     } else if (told !== undefined && mustLeave(sources, copy, told)) {
       orders.push({ action: 'leave', name, mark: told.mark });
     }

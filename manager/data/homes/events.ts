@@ -129,6 +129,18 @@ export const HOME_CHANGES = [
     scenario: 'A person has accepted that a service runs without these files. They are still mounted',
   },
   {
+    event: 'chosen',
+    from: ANY,
+    to: 'home',
+    scenario: 'A person has chosen this copy. A generation begins',
+  },
+  {
+    event: 'chosen',
+    from: RECORDED,
+    to: 'none',
+    scenario: 'A person has chosen a copy that was set aside, which gets its first name back',
+  },
+  {
     event: 'removed',
     from: RECORDED,
     to: 'none',

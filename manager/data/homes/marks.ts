@@ -154,7 +154,9 @@ export function expectedAt(name: string, home: Copy): ExpectedData | undefined {
   if (mark === undefined || home.storage !== 'local') {
     return undefined;
   }
-  return { name, mark, accepts: home.nextMark === undefined ? 'marked' : 'unmarked' };
+  // A chosen copy gets its mark by an order, because the node may have to rename it first.
+  const mayLackMark = home.nextMark !== undefined && home.chosen === undefined;
+  return { name, mark, accepts: mayLackMark ? 'unmarked' : 'marked' };
 }
 
 export function expectedOf({ data = [] }: Task, name: string): ExpectedData | undefined {
@@ -162,12 +164,15 @@ export function expectedOf({ data = [] }: Task, name: string): ExpectedData | un
 }
 
 /** The copy after its node has reported this mark. */
-export function confirmed({ nextMark: _next, trouble: _trouble, ...copy }: Copy, mark: DataMark): Copy {
+export function confirmed(
+  { nextMark: _next, chosen: _chosen, trouble: _trouble, ...copy }: Copy,
+  mark: DataMark,
+): Copy {
   return { ...copy, mark };
 }
 
 /** Only a home has trouble, or waits for news after a restore. With trouble, its backup is not one of the node's files. */
-export function leftBehind({ trouble, restoredAt: _at, backup, ...copy }: Copy): Copy {
+export function leftBehind({ trouble, restoredAt: _at, chosen: _chosen, backup, ...copy }: Copy): Copy {
   return { ...copy, state: 'left', ...(backup && trouble === undefined && { backup }) };
 }
 

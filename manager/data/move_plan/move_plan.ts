@@ -19,6 +19,7 @@ import {
   MAX_NAMED,
   unmetOn,
   unpinCommands,
+  useCommand,
 } from '../words/advice_commands.ts';
 import { homeClaims } from '../homes/claims.ts';
 import { globalServers, namesWrittenBy } from '../homes/global_servers.ts';
@@ -64,7 +65,7 @@ export function cargoOf(view: ReadView, first: readonly string[], nodeId: Id): C
 export function sourceProblem(view: ReadView, { names, tasks }: Cargo, from: Site): string | undefined {
   const folder = names.find(isFolder);
   if (folder !== undefined) {
-    return `skein does not move the bound folder ${folder}: stop its services, copy their data, and name the new node in a constraint`;
+    return `skein does not move the bound folder ${folder}: stop its services, copy their data, and run ${commandsText([useCommand(view, names)])}`;
   }
   if (names.length > MAX_VOLUMES || tasks.length > MAX_TASKS) {
     return `its group has more than ${MAX_VOLUMES} volumes or ${MAX_TASKS} replicas`;
@@ -73,7 +74,8 @@ export function sourceProblem(view: ReadView, { names, tasks }: Cargo, from: Sit
     if (!isHome(view, name, from.nodeId)) {
       return `${from.hostname} is not the home of ${dataText(name)}`;
     }
-    if (copyOn(view, name, from.nodeId)?.trouble !== undefined) {
+    const home = copyOn(view, name, from.nodeId);
+    if (home?.trouble !== undefined || home?.chosen !== undefined) {
       return `${from.hostname} does not have the ${dataText(name)} that was last written: see \`skein doctor\``;
     }
     const other = wantedUsers(view, [name], from.nodeId).find((task) => !claims(view, task, name));

@@ -46,6 +46,11 @@ export function updateCommand(service: string, removed: readonly string[], added
   return `skein service update -d ${flags.join(' ')} ${service}`;
 }
 
+/** @param site absent: the person chooses */
+export function useCommand(view: ReadView, names: readonly string[], site?: Site): string {
+  return `skein volume use --node ${site === undefined ? 'NODE' : referenceOf(view, site)} ${wordsOf(names)}`;
+}
+
 export function activateCommand(view: ReadView, site: Site): string {
   return `skein node update --availability active ${referenceOf(view, site)}`;
 }

@@ -46,6 +46,8 @@ export interface MarkOrder {
   readonly action: 'stamp' | 'leave';
   readonly name: string;
   readonly mark: DataMark;
+  /** With `stamp`: a person has chosen the files of this name, whatever mark they have. Files that were set aside get `name` back. */
+  readonly chosen?: string;
 }
 
 export function isSameMark(one: DataMark | undefined, other: DataMark | undefined): boolean {

@@ -31,7 +31,7 @@ export function hasFiles(told: NodeVolume | undefined): boolean | undefined {
   return told?.hasFiles ?? (told?.isDatabase === undefined ? undefined : true);
 }
 
-/** What a node has at a path that the leader asked for. */
+/** What a node has at a path that the leader asked for. A node with the feature `data-rules` also takes the name of a volume. */
 export interface PathFinding {
   readonly path: string;
   readonly exists: boolean;

@@ -43,6 +43,8 @@ export interface Copy {
   readonly mark?: DataMark;
   /** The mark that the node may put on this copy, and has not reported yet. */
   readonly nextMark?: DataMark;
+  /** A person has chosen the files that the node has under this name. Absent once they have `nextMark`. */
+  readonly chosen?: string;
   /** The mark that this copy got by a move or a return to it, then those of the earlier generations whose data it has in full. */
   readonly lineage?: readonly DataMark[];
   /** Of a home whose node does not have the data that was last written. */
@@ -88,6 +90,11 @@ export function markOf({ mark, nextMark }: Copy): DataMark | undefined {
 
 export function isFolder(name: string): boolean {
   return name.startsWith('/');
+}
+
+/** For `data.before-` and eight characters, this is `data`. Undefined unless the name is of a copy that was set aside. */
+export function nameBeforeAside(name: string): string | undefined {
+  return /^(.+)\.before-\w{8}$/.exec(name)?.[1];
 }
 
 /** `volume data` or `folder /srv/data`. */

@@ -104,6 +104,7 @@ export const controlMethods: MethodTable<ControlService> = {
 
   listData: control.read('ListData', listDataRequest, dataList),
   releaseData: control.unary('ReleaseData', releaseDataRequest, dataRelease),
+  useData: control.unary('UseData', releaseDataRequest, dataRelease),
   moveData: control.unary('MoveData', moveDataRequest, dataMoves),
   listDataMoves: control.readWithoutRequest('ListDataMoves', dataMoves),
   cancelDataMove: control.unary('CancelDataMove', cancelOperationRequest, emptyResponse),

@@ -78,8 +78,8 @@ export function decodeNodeMark(wire: NodeMark__Output): NodeMark {
   };
 }
 
-export function encodeMarkOrder({ action, name, mark }: MarkOrder): Encoded<MarkOrder__Output> {
-  return { action: markAction.encode(action), name, mark };
+export function encodeMarkOrder({ action, name, mark, chosen }: MarkOrder): Encoded<MarkOrder__Output> {
+  return { action: markAction.encode(action), name, mark, chosen };
 }
 
 export function decodeMarkOrder(wire: MarkOrder__Output): MarkOrder {
@@ -87,5 +87,6 @@ export function decodeMarkOrder(wire: MarkOrder__Output): MarkOrder {
     action: markAction.decode(wire.action, 'MarkOrder.action'),
     name: nonEmpty(wire.name, 'MarkOrder.name'),
     mark: decodeMark(required(wire.mark, 'MarkOrder.mark')),
+    ...(wire.chosen !== undefined && { chosen: wire.chosen }),
   };
 }

@@ -41,6 +41,17 @@ export class DataDisk {
     return this.visible.get(name) ?? this.install(name, []);
   }
 
+  /** A mark counts only under the name that got it. */
+  setAside(name: string, id: string): void {
+    const files = this.visible.get(name);
+    if (files !== undefined) {
+      delete files.note;
+      files.isWritten = true;
+      this.visible.set(`${name}.before-${id.slice(0, 8)}`, files);
+      this.visible.delete(name);
+    }
+  }
+
   /** Takes the place of what had this name. */
   install(name: string, rows: readonly number[]): Files {
     this.inodes += 1;

@@ -51,6 +51,16 @@ export class SimMarkStorage implements MarkStorage {
     }
   }
 
+  async takeBack(aside: string, name: string, id: string): Promise<void> {
+    const { visible } = this.disk;
+    const chosen = visible.get(aside);
+    if (chosen !== undefined) {
+      this.disk.setAside(name, id);
+      visible.set(name, chosen);
+      visible.delete(aside);
+    }
+  }
+
   async keep(name: string): Promise<void> {
     const files = this.disk.visible.get(name);
     if (files !== undefined && files.note === undefined) {

@@ -38,7 +38,12 @@ export class Volumes implements VolumeSource {
   async findPath(path: string): Promise<PathFinding> {
     const files = this.machine.data.visible.get(path);
     const dataId = files?.rows.length ? `${this.machine.name}:${files.inode}` : '';
-    return { path, exists: files !== undefined, dataId };
+    return {
+      path,
+      exists: files !== undefined,
+      dataId,
+      ...(files?.rows.length === 0 && { isEmptyFolder: true }),
+    };
   }
 
   onChange(listener: () => void): () => void {

@@ -62,7 +62,10 @@ const nodeMarks = list(
   ),
 );
 const markOrders = list(
-  fc.record({ action: fc.constantFrom('stamp', 'leave'), name: id, mark: dataMark }, plain),
+  fc.record(
+    { action: fc.constantFrom('stamp', 'leave'), name: id, mark: dataMark, chosen: id },
+    { ...plain, requiredKeys: ['action', 'name', 'mark'] },
+  ),
 );
 
 export const agentMessage: fc.Arbitrary<AgentMessage> = fc.oneof(

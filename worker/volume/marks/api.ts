@@ -38,6 +38,8 @@ export interface MarkStorage {
   write(name: string, note: DataNote): Promise<void>;
   /** @param place undefined: forget it */
   writeArrival(name: string, place: string | undefined): Promise<void>;
+  /** Gives files that were set aside their name back, if they exist. Files that have the name are set aside under this id. */
+  takeBack(aside: string, name: string, id: string): Promise<void>;
   /** Notes that a service writes this volume, so that no prune deletes it. */
   keep(name: string): Promise<void>;
 }

@@ -1,5 +1,14 @@
 // The guard on real folders. A disk that is not mounted is played by a folder that is renamed.
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -56,6 +65,46 @@ function unmount(path: string): () => void {
     renameSync(`${path}.disk`, path);
   };
 }
+
+describe.each(['volume', 'folder'])('a %s that a person has chosen', (kind) => {
+  const nameOf = (suffix = '') => (kind === 'volume' ? `data${suffix}` : join(root, `data${suffix}`));
+  const pathOf = (name: string) => (kind === 'volume' ? join(root, 'volumes', name, '_data') : name);
+  const rowsIn = (name: string) => readFileSync(join(pathOf(name), 'rows'), 'utf8');
+  const choose = (chosen: string, one = mark(2)) =>
+    marks.obey({ action: 'stamp', name: nameOf(), mark: one, chosen });
+
+  async function fill(name: string, rows: string): Promise<void> {
+    await (kind === 'volume' ? create(name) : mkdirSync(name));
+    writeFileSync(join(pathOf(name), 'rows'), rows);
+  }
+
+  beforeEach(async () => {
+    await fill(nameOf(), 'present');
+    await start(expected(nameOf(), 'any'));
+  });
+
+  it('gets the mark although it was left, and a late order takes no later mark away', async () => {
+    await marks.release('t1');
+    await marks.obey({ action: 'leave', name: nameOf(), mark: mark() });
+    await choose(nameOf(), mark(3));
+    await choose(nameOf(), mark(2));
+    expect(await marks.check(expected(nameOf(), 'marked', mark(3)))).toBeUndefined();
+  });
+
+  it('gets its name back when no task has that name any more, and the other files are set aside', async () => {
+    const aside = nameOf('.before-abcd1234');
+    await fill(aside, 'earlier');
+    await choose(aside);
+    expect(rowsIn(nameOf())).toBe('present');
+    await marks.release('t1');
+    await choose(aside);
+    boot();
+    await choose(aside);
+    expect([rowsIn(nameOf()), rowsIn(nameOf(`.before-${mark(2).origin}`))]).toEqual(['earlier', 'present']);
+    expect(await marks.check(expected(nameOf(), 'marked', mark(2)))).toBeUndefined();
+    expect(await states()).toEqual([`${nameOf()} current`]);
+  });
+});
 
 describe('a volume', () => {
   beforeEach(async () => {

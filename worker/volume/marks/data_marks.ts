@@ -11,6 +11,7 @@ import {
   type DataMark,
   type DataTrouble,
   type ExpectedData,
+  isEarlierMark,
   isSameMark,
   MAX_TOLD_MARKS,
   type MarkOrder,
@@ -126,11 +127,14 @@ export class DataMarks implements Startable {
   }
 
   /** It never fails, because the leader repeats an order. */
-  async obey({ action, name, mark }: MarkOrder): Promise<void> {
+  async obey({ action, name, mark, chosen }: MarkOrder): Promise<void> {
     try {
       if (action === 'stamp') {
         if (isSameMark(this.stamped.get(name), mark)) {
           return;
+        }
+        if (chosen !== undefined) {
+          return await this.stampChosen(chosen, name, mark);
         }
         // What a task writes now is the home, whatever it was before.
         await this.stamp({ name, mark, accepts: this.isInUse(name) ? 'any' : 'unmarked' });
@@ -229,6 +233,21 @@ export class DataMarks implements Startable {
       }
       return trouble;
     });
+  }
+
+  /** The order comes again until the leader has seen the mark. So it can wait for a task that still has the files. */
+  private async stampChosen(chosen: string, name: string, mark: DataMark): Promise<void> {
+    const { storage } = this.dependencies;
+    const present = (await storage.notes()).get(name)?.mark;
+    const hasBegun = isSameMark(mark, present) || isEarlierMark(mark, present);
+    const mustRename = chosen !== name;
+    if (hasBegun || (mustRename && this.isInUse(name))) {
+      return;
+    }
+    if (mustRename) {
+      await this.turns.run(name, () => storage.takeBack(chosen, name, mark.origin));
+    }
+    await this.stamp({ name, mark, accepts: 'any' });
   }
 
   private async keep(names: readonly string[]): Promise<void> {

@@ -1,7 +1,8 @@
 // Keeps the notes on this node's disk. A volume's note is in its record, and a file of the root has a copy. skein writes
 // nothing into a bound folder, so that note is only in the file.
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { rename, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { syncDirectory } from '../../../shared/durable_file.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { planOf } from '../../../shared/model/volumes/volume_options.ts';
@@ -9,7 +10,7 @@ import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { mountedOf } from '../../kernel/mounts/mount_table.ts';
 import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
-import type { LocalVolumes } from '../local_volumes.ts';
+import { asideSuffix, type LocalVolumes } from '../local_volumes.ts';
 import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { NoteFile } from './note_file.ts';
 import { readNote } from './read_note.ts';
@@ -86,6 +87,20 @@ export class DiskMarkStorage implements MarkStorage {
 
   writeArrival(name: string, place: string | undefined): Promise<void> {
     return this.arrivals.put(name, place);
+  }
+
+  async takeBack(aside: string, name: string, id: string): Promise<void> {
+    if (!isFolder(name)) {
+      return this.volumes.takeBack(aside, name, id);
+    }
+    if ((await placeOf(aside)) === undefined) {
+      return;
+    }
+    if ((await placeOf(name)) !== undefined) {
+      await rename(name, `${name}${asideSuffix(id)}`);
+    }
+    await rename(aside, name);
+    await syncDirectory(dirname(name));
   }
 
   async keep(name: string): Promise<void> {

@@ -566,6 +566,15 @@ export interface ControlClient extends grpc.Client {
   updateService(argument: _skein_v1_UpdateServiceRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   updateService(argument: _skein_v1_UpdateServiceRequest, callback: grpc.requestCallback<_skein_v1_ServiceResponse__Output>): grpc.ClientUnaryCall;
   
+  UseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  UseData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  UseData(argument: _skein_v1_ReleaseDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  UseData(argument: _skein_v1_ReleaseDataRequest, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  useData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  useData(argument: _skein_v1_ReleaseDataRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  useData(argument: _skein_v1_ReleaseDataRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  useData(argument: _skein_v1_ReleaseDataRequest, callback: grpc.requestCallback<_skein_v1_DataRelease__Output>): grpc.ClientUnaryCall;
+  
   WatchEvents(argument: _skein_v1_Empty, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ClusterEvent__Output>;
   WatchEvents(argument: _skein_v1_Empty, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ClusterEvent__Output>;
   watchEvents(argument: _skein_v1_Empty, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_skein_v1_ClusterEvent__Output>;
@@ -686,6 +695,8 @@ export interface ControlHandlers extends grpc.UntypedServiceImplementation {
   
   UpdateService: grpc.handleUnaryCall<_skein_v1_UpdateServiceRequest__Output, _skein_v1_ServiceResponse>;
   
+  UseData: grpc.handleUnaryCall<_skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease>;
+  
   WatchEvents: grpc.handleServerStreamingCall<_skein_v1_Empty__Output, _skein_v1_ClusterEvent>;
   
 }
@@ -747,5 +758,6 @@ export interface ControlDefinition extends grpc.ServiceDefinition {
   UpdateNode: MethodDefinition<_skein_v1_UpdateNodeRequest, _skein_v1_Node, _skein_v1_UpdateNodeRequest__Output, _skein_v1_Node__Output>
   UpdateSecret: MethodDefinition<_skein_v1_UpdateSecretRequest, _skein_v1_Secret, _skein_v1_UpdateSecretRequest__Output, _skein_v1_Secret__Output>
   UpdateService: MethodDefinition<_skein_v1_UpdateServiceRequest, _skein_v1_ServiceResponse, _skein_v1_UpdateServiceRequest__Output, _skein_v1_ServiceResponse__Output>
+  UseData: MethodDefinition<_skein_v1_ReleaseDataRequest, _skein_v1_DataRelease, _skein_v1_ReleaseDataRequest__Output, _skein_v1_DataRelease__Output>
   WatchEvents: MethodDefinition<_skein_v1_Empty, _skein_v1_ClusterEvent, _skein_v1_Empty__Output, _skein_v1_ClusterEvent__Output>
 }

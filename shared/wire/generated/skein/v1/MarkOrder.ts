@@ -7,10 +7,14 @@ export interface MarkOrder {
   'action'?: (_skein_v1_MarkAction);
   'name'?: (string);
   'mark'?: (_skein_v1_DataMark | null);
+  'chosen'?: (string);
+  '_chosen'?: "chosen";
 }
 
 export interface MarkOrder__Output {
   'action': (_skein_v1_MarkAction__Output);
   'name': (string);
   'mark': (_skein_v1_DataMark__Output | null);
+  'chosen'?: (string);
+  '_chosen'?: "chosen";
 }

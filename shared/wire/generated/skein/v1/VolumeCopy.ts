@@ -23,12 +23,14 @@ export interface VolumeCopy {
   'isDatabase'?: (boolean);
   'lineage'?: (_skein_v1_DataMark)[];
   'beganAtUs'?: (number | string | Long);
+  'chosen'?: (string);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
   '_trouble'?: "trouble";
   '_restoredAtUs'?: "restoredAtUs";
   '_beganAtUs'?: "beganAtUs";
+  '_chosen'?: "chosen";
 }
 
 export interface VolumeCopy__Output {
@@ -46,10 +48,12 @@ export interface VolumeCopy__Output {
   'isDatabase': (boolean);
   'lineage': (_skein_v1_DataMark__Output)[];
   'beganAtUs'?: (number);
+  'chosen'?: (string);
   '_backup'?: "backup";
   '_mark'?: "mark";
   '_nextMark'?: "nextMark";
   '_trouble'?: "trouble";
   '_restoredAtUs'?: "restoredAtUs";
   '_beganAtUs'?: "beganAtUs";
+  '_chosen'?: "chosen";
 }
