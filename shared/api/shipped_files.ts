@@ -37,22 +37,55 @@ export interface ShippedState {
 
 /**
  * The removed files that may be users' files which a checkout lacks. Empty for a small removal.
+ * @param before the paths of the files in the old version, as far as they are known
+ * @param after those of the new version
  * @param total the number of files in the old version
- * @param staying the paths of the files in the new version
  */
 export function largeRemoval(
-  removed: readonly string[],
-  total: number,
-  staying: readonly string[],
+  gone: readonly string[],
+  before: readonly string[],
+  after: readonly string[],
+  total = before.length,
 ): readonly string[] {
+  const removed = withoutRenamed(gone, before, after);
   if (removed.length >= MANY_FILES || (removed.length > 1 && removed.length > total / 2)) {
     return removed;
   }
   // A checkout often has a hidden file in such a folder, for example .gitkeep.
   const isEmptied = (folder: string) =>
     removed.filter((path) => isAmong(path, [folder])).length > 1 &&
-    !staying.some((path) => isAmong(path, [folder]) && !/\/\.[^/]*$/.test(path));
+    !after.some((path) => isAmong(path, [folder]) && !/\/\.[^/]*$/.test(path));
   return removed.filter((path) => foldersOf(path).some(isEmptied));
+}
+
+/**
+ * A build writes app.3c4d.js in place of app.1a2b.js, perhaps in a folder with a new name, and perhaps fewer of them.
+ * So files count as renamed if the same place gets at least half as many new files with their ending.
+ */
+function withoutRenamed(
+  gone: readonly string[],
+  before: readonly string[],
+  after: readonly string[],
+): readonly string[] {
+  const earlierFolders = new Set(before.flatMap(foldersOf));
+  const lastingFolders = new Set(after.flatMap(foldersOf).filter((folder) => earlierFolders.has(folder)));
+  const kindOf = (path: string) => {
+    const place = foldersOf(path).findLast((folder) => lastingFolders.has(folder)) ?? '';
+    const [ending = ''] = /\.[^./]*$/.exec(path) ?? [];
+    return `${place}/${ending}`;
+  };
+  const known = new Set(before);
+  const added = countsOf(after.filter((path) => !known.has(path)).map(kindOf));
+  const lost = countsOf(gone.map(kindOf));
+  return gone.filter((path) => 2 * (added.get(kindOf(path)) ?? 0) < (lost.get(kindOf(path)) ?? 0));
+}
+
+function countsOf(kinds: readonly string[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const kind of kinds) {
+    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  }
+  return counts;
 }
 
 function foldersOf(path: string): readonly string[] {

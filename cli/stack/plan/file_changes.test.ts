@@ -66,6 +66,23 @@ it.each([
   );
 });
 
+const built = (pattern: string, count: number): Files =>
+  Object.fromEntries(
+    Array.from({ length: count }, (_, index) => [`site/${pattern.replace('*', `${index}`)}`, '1']),
+  );
+
+it.each([
+  ['new names', built('*.1a2b.js', 2), built('*.3c4d.js', 2), false],
+  ['fewer files', built('assets/*.1a2b.js', 30), built('assets/*.3c4d.js', 18), false],
+  ['a new folder', built('static/1a2b/*.js', 12), built('static/3c4d/*.js', 12), false],
+  ['no uploads', built('up/*.jpg', 12), built('*.js', 12), true],
+  ['one upload of many', built('up/*.jpg', 12), built('up/new*.jpg', 1), true],
+])('a build with %s is refused only if files are lost', async (_, before, after, isRefused) => {
+  const page = { 'site/index.html': '1' };
+  const { problems } = await planOf({ ...page, ...before }, { ...page, ...after });
+  expect(problems).toHaveLength(Number(isRefused));
+});
+
 it.each(['./site', 'site/', '.'])(
   'the data path %s keeps the volume and ships nothing more',
   async (path) => {

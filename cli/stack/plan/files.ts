@@ -57,10 +57,10 @@ export function compareFiles(
     .filter(([path]) => !next.has(path))
     .map(([path]) => readable(path))
     .sort();
-  const staying = after.map(([path]) => readable(path));
+  const pathsOf = (files: FileList) => files.map(([path]) => readable(path));
   return {
     removed,
-    guarded: largeRemoval(removed, before.Total, staying),
+    guarded: largeRemoval(removed, pathsOf(before.Files), pathsOf(after), before.Total),
     replaced: changed.length - removed.length,
     total: before.Total,
   };

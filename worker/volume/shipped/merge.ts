@@ -77,7 +77,7 @@ export async function mergeFiles(merge: Merge): Promise<ReadonlySet<string>> {
     !merge.mayRemoveMany &&
     largeRemoval(
       pathsOf(await untouched(merge.root, lacking, signal)),
-      shipped.length,
+      pathsOf(shipped),
       pathsOf(listOfFiles(after)),
     ).length > 0;
   await eachOf(gone.sort().reverse(), 1, signal, step(isRefused ? async () => false : remove));

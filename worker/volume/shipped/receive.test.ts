@@ -92,6 +92,13 @@ it('removes many files only with leave, and still updates the others', async () 
   expect(read()).toEqual({ code: '3' });
 });
 
+it('removes the files of an earlier build, unless a container has written them', async () => {
+  await ship({ 'a.1.js': '1', 'b.1.js': '1', 'c.1.js': '1' });
+  write(data, { 'c.1.js': 'app', 'own.js': 'app' });
+  await ship({ 'a.2.js': '2', 'b.2.js': '2', 'c.2.js': '2' });
+  expect(Object.keys(read()).sort()).toEqual(['a.2.js', 'b.2.js', 'c.1.js', 'c.2.js', 'own.js']);
+});
+
 it('keeps a whole subfolder that a version lacks, however many files stay', async () => {
   const code = { a: '1', b: '1', c: '1', d: '1', 'up/.gitkeep': '' };
   await ship({ ...UPLOADS, ...code });
