@@ -104,6 +104,11 @@ export function nameFor(task: Task, source: string): string | undefined {
   }
 }
 
+/** A name with these placeholders is never used again. */
+export function isPerTask(source: string): boolean {
+  return /\.Task\.(?:ID|Name)\b/.test(source);
+}
+
 /** The folders that contain this one, without the root. None for a volume. */
 export function foldersAbove(name: string): readonly string[] {
   const parts = name.startsWith('/') ? name.split('/', MAX_NESTING) : [];

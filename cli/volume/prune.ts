@@ -11,6 +11,7 @@ interface Pruned {
   readonly VolumesDeleted?: readonly string[] | null;
   readonly SpaceReclaimed?: number;
   readonly VolumesKept?: readonly string[];
+  readonly VolumesUnchecked?: readonly string[];
 }
 
 export const command = defineCommand({
@@ -51,6 +52,12 @@ export const command = defineCommand({
     if (kept.length > 0) {
       context.stderr.write(
         `These volumes stay, because they have the data of a service. Only \`skein volume rm\` deletes them:\n${kept.join('\n')}\n`,
+      );
+    }
+    const unchecked = pruned?.VolumesUnchecked ?? [];
+    if (unchecked.length > 0) {
+      context.stderr.write(
+        `These volumes stay, because no leader has said whether a service names them. Try again later, or use \`skein volume rm\`:\n${unchecked.join('\n')}\n`,
       );
     }
     return 0;

@@ -346,8 +346,12 @@ export class LocalVolumes {
     return planOf(volume).fileSystem === undefined ? liveTreeSize(volume.mountpoint, signal) : undefined;
   }
 
-  async prune(chosen: (volume: LocalVolume) => boolean, signal: AbortSignal): Promise<PrunedVolumes> {
-    const pruned = await pruneVolumes(this, chosen, signal);
+  async prune(
+    chosen: (volume: LocalVolume) => boolean,
+    signal: AbortSignal,
+    isNeeded?: (volume: LocalVolume) => Promise<boolean>,
+  ): Promise<PrunedVolumes> {
+    const pruned = await pruneVolumes(this, chosen, signal, isNeeded);
     this.emit(pruneEvent('volume', pruned.reclaimedBytes));
     return pruned;
   }

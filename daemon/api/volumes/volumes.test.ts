@@ -1,5 +1,5 @@
 // /volumes as the docker command uses it.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
 
 let bed: ApiBed;
@@ -79,6 +79,21 @@ describe('volumes', () => {
     const { json } = await ask('POST', `/volumes/prune?filters=${all}`);
     expect(json).toMatchObject({ VolumesDeleted: ['data'], SpaceReclaimed: expect.any(Number) });
     expect(await names({})).toEqual([]);
+  });
+
+  it.each([
+    ['a service names them', true, 'VolumesKept'],
+    ['no leader answers', undefined, 'VolumesUnchecked'],
+  ])('with a name outlive a prune if %s', async (_, isMounted, field) => {
+    const anonymous = (await ask('POST', '/volumes/create', {})).json['Name'];
+    await ask('POST', '/volumes/create', { Name: 'data' });
+    const answer = vi.spyOn(bed.node, 'isMounted');
+    answer.mockImplementation(async (name) => isMounted && name === 'data');
+    const all = encodeURIComponent(JSON.stringify({ all: ['true'] }));
+    const { json } = await ask('POST', `/volumes/prune?filters=${all}`);
+    answer.mockRestore();
+    expect(json).toMatchObject({ VolumesDeleted: [anonymous], [field]: ['data'] });
+    expect(await names({})).toEqual(['data']);
   });
 
   it.each([

@@ -9,6 +9,7 @@ import type { ClusterBackend } from '../backend.ts';
 import { awaitReport, twinWarnings } from './empty_twins.ts';
 import { refuseMirrorLabel } from './mirrors.ts';
 import { readVolume, writeVolume } from './json/volume.ts';
+import { pruneUnneeded } from './prune_volumes.ts';
 import { removeVolume } from './remove_volume.ts';
 import { body, callContext, parameter, Query } from '../request.ts';
 import type { RouteTools } from '../route_group.ts';
@@ -54,11 +55,16 @@ export function volumeRoutes(
   app.post('/volumes/prune', async (request, reply) => {
     const takesAll = isOlderApi(request, '1.42');
     const isChosen = pruneTest(new Query(request).filters(), takesAll);
-    const { names, reclaimedBytes, kept } = await volumes.prune(isChosen, callContext(reply).signal);
+    const { names, reclaimedBytes, kept, unchecked } = await pruneUnneeded(
+      { node, volumes },
+      isChosen,
+      callContext(reply).signal,
+    );
     return {
       VolumesDeleted: names,
       SpaceReclaimed: reclaimedBytes,
       ...(kept.length > 0 && { VolumesKept: kept }),
+      ...(unchecked.length > 0 && { VolumesUnchecked: unchecked }),
     };
   });
   app.get('/volumes/:name', async (request) => {

@@ -3,9 +3,10 @@ import { EXTERNAL_LABEL } from '../../../shared/api/stack_names.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
-import { isTerminal } from '../../../shared/model/task.ts';
+import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import { pluginOf } from '../../../shared/model/volumes/volume_options.ts';
+import { isPerTask, nameFor } from '../../../shared/task_data.ts';
 import { bindingCopies } from '../../data/homes/records.ts';
 import type { HomeSources } from '../../data/homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -37,11 +38,15 @@ export function withPlugins(sources: HomeSources, spec: ServiceSpec, stored?: Se
 export function isMounted(view: ReadView, names: readonly string[]): boolean {
   const mountsOne = ({ type, source }: Mount) =>
     type === 'volume' && names.some((name) => fits(name, source));
+  // No later task returns to a volume that is named after an earlier one.
+  const namesOne = (mount: Mount) => mountsOne(mount) && !isPerTask(mount.source);
+  const hasOne = (task: Task) =>
+    containerSpecOf(task).mounts.some((mount) =>
+      mountsOne({ ...mount, source: nameFor(task, mount.source) ?? mount.source }),
+    );
   return (
-    [...view.all('service')].some(({ spec }) => spec.task.container.mounts.some(mountsOne)) ||
-    [...view.all('task')].some(
-      (task) => !isTerminal(task.status.state) && containerSpecOf(task).mounts.some(mountsOne),
-    )
+    [...view.all('service')].some(({ spec }) => spec.task.container.mounts.some(namesOne)) ||
+    [...view.all('task')].some((task) => !isTerminal(task.status.state) && hasOne(task))
   );
 }
 

@@ -187,7 +187,7 @@ export class SimulatedNode implements NodeBackend {
     return Promise.resolve(this.networkReports);
   }
 
-  async isMounted(): Promise<boolean> {
+  async isMounted(_name: string): Promise<boolean | undefined> {
     return false;
   }
 

@@ -6,12 +6,9 @@ import type { ContainerTask, Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
 import type { ExpectedData } from '../../../shared/model/volumes/mark.ts';
 import { isFolder, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
-import { dataUses, labelFlag, sourceOf } from '../../../shared/task_data.ts';
+import { dataUses, isPerTask, labelFlag, sourceOf } from '../../../shared/task_data.ts';
 import { expandSpec, type TemplateNode } from '../../../shared/task_template.ts';
 import type { LocalVolume } from '../api.ts';
-
-/** A name with these placeholders is never used again. */
-const PER_TASK = /\.Task\.(?:ID|Name)\b/;
 
 export interface DataUser {
   readonly taskId: Id;
@@ -36,7 +33,7 @@ export function dataUserOf(task: ContainerTask, node: TemplateNode): DataUser {
       .filter(({ isWritten }) => isWritten)
       .map(({ name }) => name),
     kept: expanded
-      .filter((mount, index) => holdsData(task, mount) && !PER_TASK.test(mounts[index]?.source ?? ''))
+      .filter((mount, index) => holdsData(task, mount) && !isPerTask(mounts[index]?.source ?? ''))
       .map(({ source }) => source),
   };
 }
