@@ -104,6 +104,11 @@ export class VolumePlaces {
     return this.pluginPlace(name)?.plugin;
   }
 
+  /** The nodes on which a plugin has a volume of this name. */
+  pluginNodes(name: string): readonly Id[] {
+    return [...(this.plugins.get(name)?.keys() ?? [])];
+  }
+
   /** One of the nodes on which a plugin has a volume of this name. */
   pluginPlace(name: string): { readonly nodeId: Id; readonly plugin: string } | undefined {
     const [first] = this.plugins.get(name) ?? [];

@@ -12,6 +12,7 @@ import type { Storage } from '../../shared/model/volumes/storage.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { planOf, pluginOf, storageOfPlan } from '../../shared/model/volumes/volume_options.ts';
+import { optionsDigest } from '../../shared/options_digest.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
@@ -59,7 +60,7 @@ export class NodeData {
         .sort((a, b) => b.usedAt - a.usedAt)
         .map((volume) => ({
           ...told(volume, this.storageOf(volume)),
-          ...(pluginOf(volume.driver) !== undefined && { plugin: volume.driver }),
+          ...pluginFacts(volume),
           ...unlistedMount(volume, volumes, live),
         })),
     ].slice(0, MAX_TOLD_VOLUMES);
@@ -157,6 +158,14 @@ function foldersOf(task: Task): readonly string[] {
   return dataUses(task)
     .filter(({ name, isWritten }) => isWritten && isFolder(name) && name.length <= MAX_VOLUME_NAME)
     .map(({ name }) => name);
+}
+
+function pluginFacts({ driver, options }: LocalVolume): Pick<NodeVolume, 'plugin' | 'optionsDigest'> {
+  if (pluginOf(driver) === undefined) {
+    return {};
+  }
+  const digest = optionsDigest(options);
+  return { plugin: driver, ...(digest !== undefined && { optionsDigest: digest }) };
 }
 
 function boundPath(volume: LocalVolume): string | undefined {

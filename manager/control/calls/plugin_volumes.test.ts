@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Mount } from '../../../shared/model/container.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
+import { optionsDigest } from '../../../shared/options_digest.ts';
 import { harness } from '../../../test/support/control_harness.ts';
 import { containerSpec, serviceSpec, task, taskSpec } from '../../../test/support/objects.ts';
 import { tieOf } from '../../data/homes/claims.ts';
@@ -140,6 +141,27 @@ test.each([
   expect(await answerOf(api.createService({ spec: { ...spec, name: 'second' } }, context))).toContain(
     expected,
   );
+});
+
+test.each([
+  ['other options', at('secret-d'), 'cannot change them: keep those that it has on'],
+  ['the same options', at('secret-c'), 'accepted'],
+  ['no options', mounting('data', RCLONE), 'accepted'],
+])('only a node knows the volume of a plugin, and a new service has %s', async (_, spec, expected) => {
+  const { api, context, volumes } = await harness();
+  volumes.replace('n1', [{ ...REPORTED, optionsDigest: optionsDigest({ remote: 'secret-c' }) ?? '' }]);
+  expect(await answerOf(api.createService({ spec }, context))).toContain(expected);
+});
+
+test.each([
+  ['data', 'data', true],
+  ['data-{{.Task.Slot}}', 'data-3', true],
+  ['data-{{.Task.ID}}', 'data-3', false],
+  ['data', 'other', false],
+])('a service that names %s uses the volume %s: %s', async (source, name, isMounted) => {
+  const { api, context } = await harness();
+  await api.createService({ spec: mounting(source) }, context);
+  expect(await api.locateData({ names: [name], asksForUse: true }, context)).toMatchObject({ isMounted });
 });
 
 test('a second service follows the corrected options of the first', async () => {

@@ -14,6 +14,8 @@ export interface NodeVolume {
   readonly storage?: Exclude<Storage, 'local'>;
   /** The plugin that has it. */
   readonly plugin?: string;
+  /** Of the options with which this node has created the plugin's volume. */
+  readonly optionsDigest?: string;
   /** Epoch ms by the node's clock. */
   readonly createdAt: number;
   /** When a container last began or stopped using it. */

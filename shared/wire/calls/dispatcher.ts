@@ -215,6 +215,7 @@ function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
     isDatabase,
     plugin,
     hasFiles: volume.hasFiles,
+    optionsDigest: volume.optionsDigest,
     name,
     createdAtUs: encodeTime(createdAt),
     usedAtUs: encodeTime(usedAt),
@@ -233,6 +234,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     ...(wire.plugin !== undefined && { plugin: wire.plugin }),
     ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
     ...(wire.hasFiles !== undefined && { hasFiles: wire.hasFiles }),
+    ...(wire.optionsDigest !== undefined && { optionsDigest: wire.optionsDigest }),
     ...(wire.unlisted && { unlisted: { taskId: wire.unlisted.taskId, target: wire.unlisted.target } }),
   };
 }

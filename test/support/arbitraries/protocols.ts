@@ -49,6 +49,7 @@ const nodeVolumes = list(
       usedAt: time,
       isDatabase: fc.boolean(),
       hasFiles: fc.boolean(),
+      optionsDigest: id,
       unlisted: fc.record({ taskId: id, target: id }, plain),
     },
     { ...plain, requiredKeys: ['name', 'createdAt', 'usedAt'] },

@@ -13,10 +13,12 @@ export interface NodeVolume {
   'unlisted'?: (_skein_v1_UnlistedMount | null);
   'plugin'?: (string);
   'hasFiles'?: (boolean);
+  'optionsDigest'?: (string);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
   '_plugin'?: "plugin";
   '_hasFiles'?: "hasFiles";
+  '_optionsDigest'?: "optionsDigest";
 }
 
 export interface NodeVolume__Output {
@@ -28,8 +30,10 @@ export interface NodeVolume__Output {
   'unlisted'?: (_skein_v1_UnlistedMount__Output | null);
   'plugin'?: (string);
   'hasFiles'?: (boolean);
+  'optionsDigest'?: (string);
   '_isDatabase'?: "isDatabase";
   '_unlisted'?: "unlisted";
   '_plugin'?: "plugin";
   '_hasFiles'?: "hasFiles";
+  '_optionsDigest'?: "optionsDigest";
 }
