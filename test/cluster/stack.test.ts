@@ -184,6 +184,38 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     expect(await folder.skein('exec ups_app.1 sh -c', 'echo /site/*')).toBe('/site/code\n');
   });
 
+  test('tells of files that a deploy or a rollback leaves behind, until a person gives them up', async ({
+    folder,
+  }) => {
+    const using = (volume: string) =>
+      compose({ app: { ...BOX, volumes: [`${volume}:/d`] } }, { volumes: { [volume]: {} } });
+    const doctor = async () => (await folder.attempt('doctor')).stdout.replace(/\s+/g, ' ');
+    const left = /typo_app leaves its files behind in volume typo_data/;
+    folder.write(using('data'));
+    await folder.skein('stack deploy typo');
+    await folder.skein('exec typo_app.1 touch /d/file');
+
+    folder.write(using('dada'));
+    await eventually('the node sees the file', WAIT_MS, async () =>
+      left.test((await folder.attempt('stack deploy --dry-run typo')).stderr),
+    );
+    expect(await folder.attempt('stack deploy --keep-data typo')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('--keep-data forbids'),
+    });
+    await folder.skein('exec typo_app.1 test -e /d/file');
+    await folder.skein('stack deploy typo');
+    expect(await doctor()).toMatch(left);
+
+    await folder.skein('stack rollback --keep-data typo');
+    expect(await doctor()).not.toMatch(left);
+
+    await folder.skein('stack deploy typo');
+    const [, advised = ''] = /`skein (volume release --node \S+ typo_data)`/.exec(await doctor()) ?? [];
+    await folder.skein(`${advised} --force`);
+    expect(await doctor()).not.toMatch(left);
+  });
+
   test("keeps an image's volume, the hostname and a volume that became external", async ({ folder }) => {
     const build = { dockerfile_inline: 'FROM web:1\nVOLUME /db' };
     const db = (V: string) => ({

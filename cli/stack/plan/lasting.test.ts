@@ -58,7 +58,13 @@ describe("an image's volume", () => {
     const source = mountsOf((await planOf({ scale: 3 }, DB)).spec)[0]?.Source ?? '';
     const copies = ['h1', 'h2', 'h1'].map(
       (Hostname, index) =>
-        ({ Name: ofSlot(source, index + 1), Hostname, State: 'home', NodeState: 'active' }) as DataCopy,
+        ({
+          Name: ofSlot(source, index + 1),
+          Hostname,
+          State: 'home',
+          NodeState: 'active',
+          Users: ['s_db'] as readonly string[],
+        }) as DataCopy,
     );
     expect((await planOf({ scale: 3 }, DB, { ...EMPTY, copies })).data).toMatchObject([
       { where: 'on h1, h2' },
