@@ -3,6 +3,7 @@ import { namesText } from '../formats/amount_text.ts';
 import type { Service } from '../model/service.ts';
 import { dataText, isFolder, nameBeforeAside } from '../model/volumes/volume.ts';
 import { type DataCopy, isAway } from '../protocol/data.ts';
+import { shellWord } from '../text.ts';
 import { type Finding, START_DAEMON } from './finding.ts';
 
 /** People paste the doctor's commands, so these findings have one that deletes nothing. */
@@ -115,7 +116,7 @@ function setAside(copies: readonly DataCopy[]): Finding {
   return {
     ...SHOWN,
     severity: 'note',
-    problem: `Moves or restores have set aside ${names}. Such a volume takes room, and may have data that no other copy has.`,
+    problem: `Moves or restores have set aside ${names}. Such a volume takes room, and may have data that no other copy has. To go back to one, give its name to \`skein volume use\`.`,
   };
 }
 
@@ -150,6 +151,6 @@ function runApart({ name, hostname, users, apart }: DataCopy): Finding {
     severity: 'warning',
     subject: { kind: 'data', name },
     aspect: 'apart',
-    problem: `The ${dataText(name)} has other files for ${namesText(apart)} than for ${namesText(users)} on ${hostname}. Give each service a constraint that names the node whose files it should use.`,
+    problem: `The ${dataText(name)} has other files for ${namesText(apart)} than for ${namesText(users)} on ${hostname}. If all should use the files on ${hostname}, run \`skein volume use --node ${shellWord(hostname)} ${shellWord(name)}\`. If not, give each its own name.`,
   };
 }

@@ -68,7 +68,7 @@ describe.each([
   });
 
   it('the task waits, and names giving up last', async () => {
-    expect(kinds()).toEqual(['return', 'restore', 'copy', 'give-up']);
+    expect(kinds()).toEqual(['return', 'restore', 'give-up']);
     expect(await scene.waits()).toMatch(/^waits for \S+ \(.*\), the home of volume data: .* minutes? old/);
     expect(backupStatus(scene.store.view).Data).toMatchObject([{ Name: 'data', GoodAt: expect.any(Number) }]);
   });
@@ -78,11 +78,6 @@ describe.each([
     expect(scene.where()).not.toBe('');
     const tasks = await scene.api.listTasks({ filters: {} }, CONTEXT);
     expect(tasks.map(({ status }) => status.error).join('')).toBe('');
-  });
-
-  it('the way to the copy starts it there', async () => {
-    await scene.type(...commandsOf('copy'));
-    expect([scene.where(), scene.copies()['n1']]).toEqual(['n1', 'home']);
   });
 
   it('the release names the restore before it gives up', async () => {
@@ -116,17 +111,23 @@ it('each way out first cancels a move that waits for the lost home', async () =>
   const [from, to] = [siteOf(scene.store.view, 'n2'), siteOf(scene.store.view, 'n3')];
   await scene.store.update((tx) => beginMove(tx, 'move', { names: ['data'], from, to }));
   const cancel = 'skein volume move --cancel data';
-  expect(ways().map(({ commands }) => commands[0])).toEqual([undefined, cancel, cancel, cancel]);
+  expect(ways().map(({ commands }) => commands[0])).toEqual([undefined, cancel, cancel]);
 });
 
-it('a copy that is newer than the backup comes before the restore', async () => {
+it.each([
+  ['is down', () => scene.setNode('n2', { state: 'down' })],
+  ['was removed', () => scene.type('skein node rm --force n2')],
+])('when the home %s, a copy that is newer than the backup is the second way', async (_, lose) => {
   await scene.create('db', using(['data'], 'node.id==n1'));
   await scene.change('db', using(['data']));
   await scene.backUp('data');
   await scene.pass();
   await scene.type('skein volume move data n2');
-  await scene.setNode('n2', { state: 'down' });
-  expect(kinds()).toEqual(['return', 'copy', 'restore', 'give-up']);
+  await scene.change('db', using(['data'], 'node.id==n2'));
+  await lose();
+  expect(kinds()).toEqual(['return', 'copy', 'give-up']);
+  await scene.type(...commandsOf('copy'));
+  expect([scene.where(), scene.copies()['n1']]).toEqual(['n1', 'home']);
 });
 
 it.each(['return', 'move'] as const)('for a drained home, the way "%s" keeps the data', async (kind) => {
@@ -154,7 +155,7 @@ it('for data that is missing on its node, the disk comes first, and the restore 
     }
   });
   expect(await scene.waits()).toMatch(/^the fact: bring its disk/);
-  expect(kinds()).toEqual(['return', 'restore', 'copy', 'give-up']);
+  expect(kinds()).toEqual(['return', 'restore', 'give-up']);
   expect(await note('left behind')).not.toContain('volume rm');
   const commands = commandsOf('restore');
   expect(commands).toEqual(['skein volume restore data']);
@@ -200,7 +201,7 @@ it.each(['n2', 'n3'])('of two homes of a constrained service, a person can choos
     return home && putCopy(tx, 'data', { ...home, ...siteOf(tx, 'n3') });
   });
   await scene.pass();
-  await scene.type(ways().find(({ text }) => text.includes(`on ${chosen} by`))?.commands[0] ?? '');
+  await scene.type(...(ways().find(({ text }) => text.includes(`on ${chosen} by`))?.commands ?? []));
   await scene.pass();
   expect(scene.where()).toBe(chosen);
 });
@@ -271,7 +272,7 @@ describe('the removal of a node', () => {
     tell('again');
     await scene.pass();
     expect((await findings('nodes')).map(({ problem }) => problem).join()).not.toContain('gives up');
-    await scene.type(...commandsOf('return'));
+    await scene.type(...commandsOf('copy'));
     expect(scene.where()).toBe('again');
   });
 });
@@ -305,20 +306,19 @@ it('the doctor names the copies that were set aside', async () => {
 });
 
 describe.each(['older', 'other'] as const)('for data that is %s on its node', (trouble) => {
-  it('a way goes on with the files that are there, and no answer advises to delete them', async () => {
+  it('a way goes on with the files that are there', async () => {
     await scene.create('db', using(['data'], 'node.id==n2'));
     await scene.change('db', using(['data']));
     await scene.store.update((tx) =>
       putCopy(tx, 'data', { ...(copyOn(tx, 'data', 'n2') ?? expect.fail('no home')), trouble }),
     );
     const { copies } = await scene.api.listData({ node: '' }, CONTEXT);
-    const [pin = '', release] = copies[0]?.ways?.find(({ text }) => text.includes('has now'))?.commands ?? [];
-    expect(release).toBe('skein volume release data');
-    await scene.type(pin);
-    const ask = (dryRun: boolean) => scene.api.releaseData({ names: ['data'], node: '', dryRun }, CONTEXT);
-    expect((await ask(true)).notes.join()).toContain('start with the files that it has');
-    expect((await ask(false)).notes.join()).not.toContain('volume rm');
-    await scene.pass();
+    expect(copies[0]?.ways?.map(({ commands }) => commands)).toEqual([
+      [],
+      ['skein volume use --node n2 data'],
+      ['skein volume release data'],
+    ]);
+    await scene.type('skein volume use --node n2 data');
     expect([scene.where(), copyOn(scene.store.view, 'data', 'n2')?.trouble]).toEqual(['n2', undefined]);
   });
 });
@@ -348,7 +348,7 @@ it('a copy that is newer than the backup comes first, also after a move back', a
   await scene.pass();
   await scene.type('skein volume move data n1');
   await scene.setNode('n1', { state: 'down' });
-  expect(kinds()).toEqual(['return', 'copy', 'restore', 'give-up']);
+  expect(kinds()).toEqual(['return', 'copy', 'give-up']);
 });
 
 it('nothing is given up while a new leader has not heard of the home', async () => {
@@ -466,7 +466,7 @@ it('a move keeps the time at which the data began, a restore has none, and a rel
   expect(await beganAt()).toBeGreaterThan(first ?? Number.NaN);
 });
 
-describe('a constraint would give up the home of another replica', () => {
+describe('one of two replicas with a volume each', () => {
   let home: string;
   let free: string;
   beforeEach(async () => {
@@ -479,15 +479,17 @@ describe('a constraint would give up the home of another replica', () => {
     free = ['n1', 'n2', 'n3'].find((id) => !scene.where().includes(id)) ?? '';
   });
 
-  it('so the way to an old copy is not offered', async () => {
+  it('goes on from an old copy, and the other stays at home', async () => {
     await scene.type(`skein volume move data-1 ${free}`);
     await scene.setNode(free, { availability: 'drain' });
     await scene.pass();
     await scene.setNode(free, { state: 'down' });
-    expect([scene.copies('data-1')[home], kinds()]).toEqual(['left', ['return', 'give-up']]);
+    const other = scene.copies('data-2');
+    await scene.type(...commandsOf('copy'));
+    expect([scene.copies('data-1')[home], scene.copies('data-2')]).toEqual(['home', other]);
   });
 
-  it('so a release chooses between two histories', async () => {
+  it('chooses between two histories, and the other stays at home', async () => {
     const other = scene.copies('data-2');
     await scene.fork('data-1', home, free);
     await scene.endAll('db', 'failed');

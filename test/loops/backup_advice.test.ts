@@ -193,30 +193,30 @@ it.each(['data', '/srv/data'])(
   },
 );
 
-describe('a bound folder on a drained node', () => {
-  beforeEach(async () => {
-    await scene.create('db', using(['/srv/data', 'data'], 'node.id==n2'));
-    await scene.setNode('n2', { availability: 'drain' });
-    await scene.pass();
-  });
+it('a bound folder on a drained node goes to the node to which a person has copied it', async () => {
+  await scene.create('db', using(['/srv/data'], 'node.id==n2'));
+  await scene.change('db', using(['/srv/data']));
+  await scene.setNode('n2', { availability: 'drain' });
+  await scene.pass();
+  const { text } = wayOf('move');
+  expect(checkData(await copies()).map(({ problem }) => problem)).toContainEqual(
+    expect.stringContaining(text),
+  );
+  scene.files.set('n3 /srv/data', 'files');
+  await scene.type(...commandsIn(text.replace('NODE', 'n3')));
+  expect(scene.copies('/srv/data')).toEqual({ n2: 'left', n3: 'home' });
+});
 
-  it('gets to another node by a new backup', async () => {
-    expect(kinds()).toEqual(['return', 'give-up']);
-    await scene.backUp();
-    const { text, commands } = wayOf('restore');
-    expect(commands[0]).toBe('skein backup now');
-    expect(checkData(await copies()).map(({ problem }) => problem)).toContainEqual(
-      expect.stringContaining(text),
-    );
-    await scene.type(...commands);
-    expect(scene.copies('/srv/data')).toEqual({ n2: 'left', [scene.where()]: 'home' });
-  });
-
-  it('is not sent through a backup that would lack a part of it', async () => {
-    await scene.backUp();
-    await scene.change('db', { labels: { 'skein.backup.exclude': '/0/cache' } });
-    expect(kinds()).toEqual(['return', 'give-up']);
-  });
+it('the restore of a cluster first removes a constraint that names a lost node', async () => {
+  await scene.create('db', using(['data'], 'node.id==n2'));
+  await scene.backUp('data');
+  await loseWithCluster('n2');
+  await scene.pass();
+  const [free = '', restore] = wayOf('restore').commands;
+  const obstacle = () => planRestore(scene.store.view, { names: [], node: '', as: '' })[0]?.obstacle;
+  expect(commandsIn(obstacle() ?? '')).toEqual([free]);
+  await scene.type(free);
+  expect([restore, obstacle()]).toEqual(['skein backup restore', '']);
 });
 
 it('a restore on a node that the constraints exclude names the command that allows it', async () => {

@@ -328,13 +328,13 @@ describe('the advice for a dead home', () => {
   it.each([
     ['is down', () => scene.setNode('n1', { state: 'down' })],
     ['was removed', () => scene.type('skein node rm --force n1')],
-  ])('names a promotion before a restore if the home %s, and that starts the task', async (_, lose) => {
+  ])('names a promotion instead of a restore if the home %s, and that starts the task', async (_, lose) => {
     await mirrored(BEHIND);
     await scene.backUp('data');
     await lose();
     report('n2', { ...CUT, disk: 'sound' });
     const all = await ways();
-    expect(all.map(({ kind }) => kind)).toEqual(['return', 'promote', 'restore', 'give-up']);
+    expect(all.map(({ kind }) => kind)).toEqual(['return', 'promote', 'give-up']);
     await scene.type(...(all[1]?.commands ?? []));
     expect(scene.where()).toBe('n2');
   });

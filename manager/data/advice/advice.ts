@@ -1,12 +1,39 @@
-// The one place that decides what a person can type when data is out of reach. Each list of ways begins with the one that
-// keeps most data, and ends with giving up. It states no facts about tasks: `waits.ts` does. Pure.
+// The one place that decides what a person can type when data is out of reach. A wait has at most three ways: bring the data
+// back, go on from a copy or a backup, give it up. It states no facts about tasks: `waits.ts` does. Pure.
 import type { Task } from '../../../shared/model/task.ts';
 import { type DataTrouble, isSameMark } from '../../../shared/model/volumes/mark.ts';
 import { isFolder, markOf } from '../../../shared/model/volumes/volume.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
 import { shellWord } from '../../../shared/text.ts';
 import type { ReadView } from '../../store/api.ts';
-import { backupWays, freshBackupWays } from './advice_backups.ts';
+import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
+import { namesWrittenBy } from '../homes/global_servers.ts';
+import { lastBackupOf } from '../homes/last_backup.ts';
+import { lineageOf } from '../homes/marks.ts';
+import { bindingCopies, copyOn } from '../homes/records.ts';
+import { recordOf, sparesOf } from '../homes/spares.ts';
+import {
+  allows,
+  constraintsOf,
+  isPinnedTo,
+  type Site,
+  siteOf,
+  type Whereabouts,
+} from '../homes/whereabouts.ts';
+import { cargoOf } from '../move_plan/move_plan.ts';
+import {
+  activateCommand,
+  commandsText,
+  referenceOf,
+  replicasOf,
+  scaleCommand,
+  unmetOn,
+  unpinCommands,
+  useCommand,
+  way,
+} from '../words/advice_commands.ts';
+import { listed } from '../words/waits.ts';
+import { backupWays } from './advice_backups.ts';
 import {
   type AdviceSources,
   type Case,
@@ -16,38 +43,14 @@ import {
   giveUpWay,
   globalsOf,
   isActive,
-  mayPin,
   otherNodes,
   targetOf,
   withGlobals,
 } from './advice_case.ts';
 import { mirrorIn, mirrorWays } from './advice_mirrors.ts';
-import {
-  activateCommand,
-  pinCommand,
-  referenceOf,
-  unmetOn,
-  unpinCommands,
-  updateCommand,
-  way,
-} from '../words/advice_commands.ts';
-import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
-import { homeClaims } from '../homes/claims.ts';
-import { namesWrittenBy } from '../homes/global_servers.ts';
-import { lastBackupOf } from '../homes/last_backup.ts';
-import { lineageOf } from '../homes/marks.ts';
-import { cargoOf } from '../move_plan/move_plan.ts';
-import { bindingCopies, copyOn, writerOf } from '../homes/records.ts';
-import { namesakeWith, recordOf, sparesOf } from '../homes/spares.ts';
-import { listed } from '../words/waits.ts';
-import {
-  allows,
-  constraintsOf,
-  isPinnedTo,
-  type Site,
-  siteOf,
-  type Whereabouts,
-} from '../homes/whereabouts.ts';
+
+/** People read advice in an emergency. */
+const MAX_WAYS = 3;
 
 export function waysText(ways: readonly Way[]): string {
   return ways.map(({ text }) => text).join(', or ');
@@ -56,62 +59,56 @@ export function waysText(ways: readonly Way[]): string {
 /** For data whose home cannot run its tasks. */
 export function homeWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
   const on = caseOf(sources, home, names);
+  const { view } = on;
   // A new leader learns within seconds whether the node is up. Until then, giving up would be the only other way.
-  if (on.view.get('node', home.nodeId)?.status.state === 'unknown') {
+  if (view.get('node', home.nodeId)?.status.state === 'unknown') {
     return [returnWay(on)];
   }
-  const isAway = isNodeAway(on.view, home.nodeId);
-  if (!isAway && names.some((name) => copyOn(on.view, name, home.nodeId)?.trouble !== undefined)) {
-    return troubleWays(sources, home, names);
+  if (!isNodeAway(view, home.nodeId)) {
+    const hasTrouble = names.some((name) => copyOn(view, name, home.nodeId)?.trouble !== undefined);
+    return hasTrouble
+      ? troubleWays(sources, home, names)
+      : shortList([returnWay(on)], [...moveWays(on), ...byHandWays(on)], on);
   }
-  const mirror = isAway ? mirrorWays(on) : undefined;
-  const rescue = mirror
-    ? [...mirror.lossy, ...rescueWays(on)]
-    : [...moveWays(on), ...freshBackupWays(on), ...namedCopyWays(on)];
-  const giveUp = giveUpWay(on);
   // A new machine has taken the name of one that was lost with its disk.
-  const isReplaced = isLostNode(on.view, home.nodeId) && on.view.byName('node', home.hostname).length > 0;
-  const whole = [...(mirror?.whole ?? []), ...(isReplaced ? [] : [returnWay(on)])];
-  return mirror?.suffices ? whole : [...whole, ...rescue, ...(giveUp.commands.length === 0 ? [] : [giveUp])];
+  const isReplaced = isLostNode(view, home.nodeId) && view.byName('node', home.hostname).length > 0;
+  const mirror = mirrorWays(on);
+  const whole = [...mirror.whole, ...(isReplaced ? [] : [returnWay(on)])];
+  const lossy = mirror.isUp ? [...mirror.lossy, ...rescueWays(on)] : [...rescueWays(on), ...mirror.lossy];
+  return mirror.suffices ? whole : shortList(whole, lossy, on);
 }
 
 /** For data that is missing, older or another on a node that is up. */
 export function troubleWays(sources: AdviceSources, home: Site, names: readonly string[]): readonly Way[] {
+  const troubleOf = (name: string) => copyOn(sources.view, name, home.nodeId)?.trouble;
   // The node's report may come later than the wait of its task.
-  const troubled = names.filter((name) => copyOn(sources.view, name, home.nodeId)?.trouble !== undefined);
+  const troubled = names.filter((name) => troubleOf(name) !== undefined);
   const on = caseOf(sources, home, troubled.length > 0 ? troubled : names);
-  const trouble = copyOn(sources.view, troubled[0] ?? '', home.nodeId)?.trouble ?? 'missing';
-  const back = way('return', returnText(on, trouble));
-  const all = { ...on, names };
-  if (trouble === 'missing') {
-    return [back, ...rescueWays(on), giveUpWay(all)];
+  const troubles = on.names.map((name) => troubleOf(name) ?? 'missing');
+  const back = way('return', returnText(on, troubles[0] ?? 'missing'));
+  const rescue = rescueWays(on).slice(0, 1);
+  if (troubles.includes('missing')) {
+    return shortList([back], rescue, { ...on, names });
   }
-  const pins = on.tasks
-    .filter((task) => !isPinnedTo(task, home))
-    .map((task) => pinCommand(on.view, task, home));
-  const present = `give up what was written last, and go on with the files that ${home.hostname} has now, with`;
-  const giveUp = giveUpWay(all);
-  const goOn = way('give-up', present, [...pins, ...giveUp.commands]);
-  if (pins.length === 0) {
-    return [back, ...rescueWays(on), goOn];
-  }
-  const mayGoOn = on.tasks.every((task) => mayPin(on.view, task, home));
-  return [back, ...rescueWays(on), ...(mayGoOn ? [goOn] : []), giveUp];
+  const present = useWay(on, home, `go on with the files that ${home.hostname} has now, with`);
+  return shortList([back, ...rescue], [present], { ...on, names });
+}
+
+/** @param others only the best one is named @param given the data to give up, if there is room for that way */
+function shortList(first: readonly Way[], others: readonly Way[], given: Case): readonly Way[] {
+  const giveUp = giveUpWay(given);
+  const last = giveUp.commands.length === 0 ? [] : [giveUp];
+  return [...first, ...others.slice(0, 1), ...last].slice(0, MAX_WAYS);
 }
 
 function returnText({ view, home }: Case, trouble: DataTrouble): string {
-  switch (trouble) {
-    case 'missing':
-      return `bring its disk or its files back on ${home.hostname}`;
-    case 'other':
-      return `bring its files back on ${home.hostname} (a disk that is missing, or one that has returned, may hide them)`;
-    case 'older': {
-      const down = [...view.all('node')]
-        .filter(({ id }) => isNodeAway(view, id))
-        .map(({ id }) => siteOf(view, id).hostname);
-      return `bring back the node to which the data has moved${down.length === 0 ? '' : ` (down: ${listed(down)})`}`;
-    }
+  if (trouble !== 'older') {
+    return `bring its disk or its ${trouble === 'other' ? 'own ' : ''}files back on ${home.hostname}`;
   }
+  const down = [...view.all('node')]
+    .filter(({ id }) => isNodeAway(view, id))
+    .map(({ id }) => siteOf(view, id).hostname);
+  return `bring back the disk or the node with the newer files${down.length === 0 ? '' : ` (down: ${listed(down)})`}`;
 }
 
 /** For constraints that no node meets, because an earlier one names another node. Else empty. */
@@ -119,7 +116,7 @@ export function unpinWays(view: ReadView, task: Task): readonly Way[] {
   const named = Array.from(view.all('node'), ({ id }) => siteOf(view, id)).filter((site) =>
     isPinnedTo(task, site),
   );
-  return (named.length < 2 ? [] : named).map((site) =>
+  return (named.length < 2 ? [] : named.slice(0, MAX_WAYS)).map((site) =>
     way('choose', `choose ${site.hostname} with`, unpinCommands(view, [task], site)),
   );
 }
@@ -132,53 +129,53 @@ export function keepingWays(sources: AdviceSources, home: Site, names: readonly 
 }
 
 /** For folders that are no home yet, so that there is nothing to release. */
-export function foundWays(view: ReadView, task: Task, site: Site): readonly Way[] {
-  const back = returnWay({ view, home: site, names: [], tasks: [task] });
-  return [back, way('choose', 'name another node in a constraint')];
+export function foundWays(view: ReadView, task: Task, site: Site, names: readonly string[]): readonly Way[] {
+  const on = { view, home: site, names, tasks: [task] };
+  return [returnWay(on), ...byHandWays(on)];
 }
 
 /** For a task whose data no single node has. */
 export function choiceWays(view: ReadView, task: Task, data: readonly Whereabouts[]): readonly Way[] {
-  const homes = data
-    .filter(({ sites }) => sites.length === 1)
-    .flatMap(({ name, sites }) =>
-      sites
-        .filter(({ nodeId }) => copyOn(view, name, nodeId)?.state === 'home')
-        .map((site) => ({ name, site })),
-    );
-  const [first] = homes;
-  const apart = homes.find(({ site }) => site.nodeId !== first?.site.nodeId);
-  const together = apart && moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
-  const forked = forkWays(view, task);
-  if (forked.length > 0) {
-    return forked;
-  }
-  const pin = `skein service update --constraint-add node.hostname==NODE ${task.serviceName}`;
+  const placesOf = ({ sites, avoided }: Whereabouts) => (sites.length > 0 ? sites : avoided);
+  const found = data.filter((one) => placesOf(one).length > 0);
+  const names = (found.length > 0 ? found : data).map(({ name }) => name);
+  const hasAll = ({ nodeId }: Site) =>
+    found.every((one) => placesOf(one).some((site) => site.nodeId === nodeId));
+  const isAway = ({ nodeId }: Site) => Number(isNodeAway(view, nodeId));
+  const whole = found
+    .slice(0, 1)
+    .flatMap(placesOf)
+    .filter(hasAll)
+    .sort((a, b) => isAway(a) - isAway(b));
   const join = data.some(({ hasMovedOn }) => hasMovedOn)
     ? [way('return', 'let the host with the newer copy join')]
     : [];
-  return [...join, ...(together ?? []), way('choose', 'name the node whose data it should use with', [pin])];
+  if (found.length > 0 && whole.length === 0) {
+    return [...join, ...gatheringWays(view, task, found)];
+  }
+  if (whole.length === 0 || join.length + whole.length > MAX_WAYS) {
+    return [...join, way('choose', 'choose a node with', [useCommand(view, names)])];
+  }
+  const choose = (site: Site): Way => {
+    const on = { view, home: site, names, tasks: [task] };
+    return { ...useWay(on, site, `go on with the data on ${site.hostname} by`), kind: 'choose' };
+  };
+  return [...join, ...whole.map(choose)];
 }
 
-/** For data with several homes of one service. Empty if there is none, or if any constraint that names one would do. */
-function forkWays(view: ReadView, task: Task): readonly Way[] {
-  const homesOf = (name: string) =>
-    bindingCopies(view, name).filter((copy) => writerOf(copy, task.serviceName) !== undefined);
-  const name = homeClaims(view, task).find((claim) => homesOf(claim.name).length > 1)?.name;
-  const forks = name === undefined ? [] : homesOf(name);
-  const isAlone = forks.every((site) => mayPin(view, task, site));
-  // A constraint that the service has already chooses nothing, and may exclude the other node.
-  if (name === undefined || (isAlone && constraintsOf(task).length === 0)) {
-    return [];
-  }
-  return forks.map((site) => {
-    const others = forks.filter((one) => one !== site);
-    const releases = others.map(
-      (other) => `skein volume release --node ${referenceOf(view, other)} ${shellWord(name)}`,
-    );
-    const commands = isAlone ? [pinCommand(view, task, site, others[0])] : releases;
-    return way('choose', `go on with the data on ${site.hostname} by`, commands);
-  });
+/** For a replica whose volumes or folders are on different nodes. */
+function gatheringWays(view: ReadView, task: Task, data: readonly Whereabouts[]): readonly Way[] {
+  const homes = data.flatMap(({ name, sites }) =>
+    sites
+      .filter(({ nodeId }) => copyOn(view, name, nodeId)?.state === 'home')
+      .map((site) => ({ name, site })),
+  );
+  const [first] = homes;
+  const apart = homes.find(({ site }) => site.nodeId !== first?.site.nodeId);
+  const move = apart === undefined ? [] : moveWays(caseOf({ view }, apart.site, [apart.name]), first?.site);
+  const names = data.map(({ name }) => name);
+  const use = commandsText([useCommand(view, names)]);
+  return [...move, way('choose', `copy all data of ${task.serviceName} to one node, and run ${use}`)];
 }
 
 /** For a task whose earlier writer of shared storage is silent. */
@@ -197,10 +194,8 @@ export function exclusionWays(
   const on = caseOf(sources, home, names);
   const { view } = on;
   const target = otherNodes(on).find((site) => allows(view, constraintsOf(task), site));
-  const along = isNodeAway(view, home.nodeId) ? backupWays(on, target) : moveWays(on, target);
-  const stay = way('return', `keep to constraints that allow ${home.hostname}`);
-  const own = on.tasks.find(({ serviceName }) => serviceName === task.serviceName);
-  if (target === undefined && !isNodeAway(view, home.nodeId)) {
+  const isAway = isNodeAway(view, home.nodeId);
+  if (target === undefined && !isAway) {
     const unmet = listed(unmetOn(view, task, home));
     return [
       way(
@@ -209,34 +204,25 @@ export function exclusionWays(
       ),
     ];
   }
-  if (own === undefined) {
-    return [...along, stay, giveUpWay(on)];
-  }
-  const change = updateCommand(
-    task.serviceName,
-    constraintsOf(own).filter((one) => !constraintsOf(task).includes(one)),
-    constraintsOf(task).filter((one) => !constraintsOf(own).includes(one)),
-  );
-  const what = names.some(isFolder)
-    ? 'change the node without the data (you may copy its files first) with'
-    : 'give up the data with';
-  return [...along, stay, way('give-up', what, [change])];
+  const along = isAway ? rescueWays(on, target) : [...moveWays(on, target), ...byHandWays(on, target)];
+  const stay = way('return', `keep to constraints that allow ${home.hostname}`);
+  // A service that runs on would begin its data again before the change, and perhaps on another wrong node.
+  const running = on.tasks
+    .flatMap(({ serviceId }) => view.get('service', serviceId) ?? [])
+    .filter(replicasOf);
+  const stop = running.length === 0 ? [] : [scaleCommand(running, () => 0)];
+  const { commands: release } = giveUpWay({ ...on, tasks: [] });
+  return [...along.slice(0, 1), stay, way('give-up', 'give up the data with', [...stop, ...release])];
 }
 
 /** For a replica that waits after a release, because only nodes with an old copy suit it. */
-export function releasedWays(
-  view: ReadView,
-  task: Task,
-  released: Site,
-  data: readonly Whereabouts[],
-): readonly Way[] {
+export function releasedWays(view: ReadView, task: Task, data: readonly Whereabouts[]): readonly Way[] {
   const old = data.flatMap(({ name, avoided }) => avoided.map((site) => ({ name, site })));
   const removals = old
     .filter(({ site }) => site.nodeId === old[0]?.site.nodeId)
     .map(({ name, site }) => removalWay(view, name, site));
-  const back = way('copy', 'return to the data with', [pinCommand(view, task, released)]);
   return [
-    ...(mayPin(view, task, released) ? [back] : []),
+    ...choiceWays(view, task, data).slice(0, MAX_WAYS - 1),
     {
       kind: 'give-up',
       text: `begin empty: ${removals.map(({ text }) => text).join(', and ')}`,
@@ -263,20 +249,13 @@ export function unusedWay(view: ReadView, name: string, site: Site): Way {
   ]);
 }
 
-function returnWay(on: Case): Way {
-  const { view, home, names, tasks } = on;
+function returnWay({ view, home, tasks }: Case): Way {
   const node = view.get('node', home.nodeId);
-  const isBack = names.length > 0 && names.every((name) => namesakeWith(on, name, home) !== undefined);
   if (node === undefined) {
-    const text = isBack ? `wait until skein has found the data on the new ${home.hostname}` : undefined;
-    return way('return', text ?? 'let it join again under that name');
+    return way('return', 'let it join again');
   }
   if (node.status.state !== 'ready') {
-    return isBack
-      ? way('return', 'remove the old entry of that host, which has joined again, with', [
-          `skein node rm --force ${node.id}`,
-        ])
-      : way('return', 'bring it back');
+    return way('return', 'bring it back');
   }
   if (node.spec.availability !== 'active') {
     return way('return', 'run', [activateCommand(view, home)]);
@@ -287,7 +266,7 @@ function returnWay(on: Case): Way {
     : way('return', 'change the node or the service');
 }
 
-/** @param target absent: the person chooses */
+/** @param asked absent: the person chooses */
 function moveWays(on: Case, asked?: Site): readonly Way[] {
   const [name] = on.names;
   const cargo = cargoOf(on.view, on.names, on.home.nodeId).names;
@@ -307,45 +286,45 @@ function moveWays(on: Case, asked?: Site): readonly Way[] {
   ];
 }
 
-/** After an automatic rollback, the constraints may exclude the home and name the node that had the data before. */
-function namedCopyWays(on: Case): readonly Way[] {
+/** For data that skein does not move. The way lists no command, because a person must copy the files first. */
+function byHandWays(on: Case, target?: Site): readonly Way[] {
   const { view, home, tasks } = on;
-  const suits = (site: Site) => tasks.every((task) => unmetOn(view, task, site).length === 0);
-  const spare = suits(home) ? undefined : wholeSpares(on).find(suits);
-  return spare === undefined ? [] : [copyWay(on, spare)];
+  const { names } = cargoOf(view, on.names, home.nodeId);
+  const freeing = target === undefined ? [] : unpinCommands(view, tasks, target);
+  const use = commandsText([...freeing, useCommand(view, names, target)]);
+  const where = target?.hostname ?? 'another node';
+  return [way('move', `copy the data to ${where} while nothing writes it, and run ${use}`)];
 }
 
-/** The nodes that take tasks, have a copy of each name, and may be named in a constraint. */
-function wholeSpares(on: Case): readonly Site[] {
-  const { view, home, names, tasks } = on;
-  return sparesOf(on, names[0] ?? '', home).filter(
-    (site) =>
-      site.hostname !== home.hostname &&
-      isActive(view, site) &&
-      tasks.every((task) => mayPin(view, task, site)) &&
-      names.every((name) => sparesOf(on, name, home).some(({ nodeId }) => nodeId === site.nodeId)),
-  );
-}
-
-function copyWay(on: Case, spare: Site): Way {
-  const { view, home, tasks } = on;
-  const pins = tasks.map((task) => pinCommand(view, task, spare, home));
-  return way('copy', `go on from the copy on ${spare.hostname}, without the later writes, with`, [
+function useWay(on: Case, site: Site, words: string): Way {
+  const use = useCommand(on.view, on.names, site);
+  const isElsewhere = site.nodeId !== on.home.nodeId;
+  return way('copy', words, [
     ...cancelCommands(on),
-    ...pins,
+    ...freeingCommands(on, site),
+    ...(isElsewhere ? withGlobals(on, site, [use]) : [use]),
   ]);
 }
 
-/** The ways that lose the latest writes. */
-function rescueWays(on: Case): readonly Way[] {
-  const { view, home, names, tasks } = on;
-  const backups = backupWays(on);
+/** The ways that lose the latest writes, the one that loses fewer first. @param target absent: any node */
+function rescueWays(on: Case, target?: Site): readonly Way[] {
+  const { view, home, names } = on;
+  const backups = backupWays(on, target);
   const [name = ''] = names;
-  const [spare] = wholeSpares(on);
-  if (spare === undefined || tasks.length === 0) {
+  // The whole group must go to the other node.
+  const group = cargoOf(view, names, home.nodeId).names;
+  const hasAll = ({ nodeId }: Site) =>
+    group.every((one) => sparesOf(on, one, home).some((site) => site.nodeId === nodeId));
+  const spares = sparesOf(on, name, home)
+    .filter((site) => isActive(view, site) && hasAll(site))
+    .filter(({ nodeId }) => target === undefined || target.nodeId === nodeId);
+  const namesake = spares.find(({ hostname }) => hostname === home.hostname);
+  const spare = namesake ?? spares[0];
+  if (spare === undefined) {
     return backups;
   }
-  const copy = copyWay(on, spare);
+  const words = `go on from the copy on ${namesake ? 'the new ' : ''}${spare.hostname}, which may lack later writes, with`;
+  const copy = useWay({ ...on, names: group }, spare, words);
   const [own, left] = [recordOf(view, name, home), recordOf(view, name, spare)];
   // The home continues that copy, and has had no backup since it was left.
   const isNewerThanBackup =
@@ -354,5 +333,6 @@ function rescueWays(on: Case): readonly Way[] {
     (lastBackupOf(view, own)?.time ?? 0) < left.meta.updatedAt &&
     (markOf(own.copy) === undefined ||
       lineageOf(own.copy).some((mark) => isSameMark(mark, markOf(left.copy))));
-  return isNewerThanBackup ? [copy, ...backups] : [...backups, copy];
+  // A host that has joined again under a new id may have every write.
+  return isNewerThanBackup || namesake !== undefined ? [copy, ...backups] : [...backups, copy];
 }

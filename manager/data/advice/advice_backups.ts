@@ -3,7 +3,7 @@
 import { humanDuration } from '../../../shared/formats/units.ts';
 import { domainsOf } from '../../../shared/model/networks/domains.ts';
 import type { Service } from '../../../shared/model/service.ts';
-import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import { dataText } from '../../../shared/model/volumes/volume.ts';
 import type { RestoredData } from '../../../shared/protocol/backup.ts';
 import type { Way } from '../../../shared/protocol/data.ts';
 import { shellWord } from '../../../shared/text.ts';
@@ -13,10 +13,8 @@ import {
   type Case,
   cancelCommands,
   caseOf,
-  easiestNode,
   freeingCommands,
   giveUpWay,
-  isActive,
   targetOf,
   withGlobals,
 } from './advice_case.ts';
@@ -32,7 +30,6 @@ import {
 import { isLostNode, isNodeAway } from '../homes/absent_nodes.ts';
 import { methodOf } from '../backup_status/backups.ts';
 import { type LastBackup, lastBackupOf } from '../homes/last_backup.ts';
-import { cargoOf } from '../move_plan/move_plan.ts';
 import { type CopyRecord, hasStarted, usersOn } from '../homes/records.ts';
 import { recordOf } from '../homes/spares.ts';
 import { listed } from '../words/waits.ts';
@@ -53,7 +50,8 @@ export function backupWays(on: Case, target?: Site): readonly Way[] {
   }
   // The state in a backup is older than the record of that backup.
   if (isLostNode(view, home.nodeId) && clusterOf(view)?.backups !== undefined) {
-    return [way('restore', 'bring back what the backup has with', ['skein backup restore'])];
+    const commands = [...freeingCommands(on, target), 'skein backup restore'];
+    return [way('restore', 'bring back what the backup has with', commands)];
   }
   if (files.length === 0) {
     return [];
@@ -61,33 +59,6 @@ export function backupWays(on: Case, target?: Site): readonly Way[] {
   const commands = restoreCommands(on, files, target);
   const what = savedText(on, files, files.length === names.length);
   return [{ kind: 'restore', text: `restore ${what}: ${commandsText(commands)}`, commands }];
-}
-
-/** For a group with a bound folder, which cannot move. Nothing writes on its node, so a new backup has all of it. */
-export function freshBackupWays(on: Case): readonly Way[] {
-  const { view, home } = on;
-  if (isActive(view, home) || clusterOf(view)?.backups?.isPaused !== false) {
-    return [];
-  }
-  const { names } = cargoOf(view, on.names, home.nodeId);
-  const isSavedWhole = (name: string) => {
-    const record = recordOf(view, name, home);
-    const method = record && methodOf(view, record);
-    return method?.kind === 'dump' || (method?.kind === 'files' && method.without.length === 0);
-  };
-  const isIdle = (name: string) => usersOn(view, name, home.nodeId).length === 0;
-  const isPossible =
-    names.some(isFolder) && names.length <= MAX_NAMED && names.every(isSavedWhole) && names.every(isIdle);
-  const target = isPossible ? easiestNode(on) : undefined;
-  if (target === undefined) {
-    return [];
-  }
-  const commands = [
-    'skein backup now',
-    ...freeingCommands(on, target),
-    ...withGlobals(on, target, [restoreCommand(view, names, target)]),
-  ];
-  return [way('restore', `take the data to ${target.hostname} by a new backup with`, commands)];
 }
 
 /** For a restore that finds no files of this record. */

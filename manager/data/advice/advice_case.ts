@@ -17,9 +17,8 @@ import {
 } from '../words/advice_commands.ts';
 import { cargoOf } from '../move_plan/move_plan.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
-import { homeClaims } from '../homes/claims.ts';
 import { globalServers } from '../homes/global_servers.ts';
-import { nextTask, nextTasks } from '../homes/next_task.ts';
+import { nextTask } from '../homes/next_task.ts';
 import { bindingCopies, copyOn } from '../homes/records.ts';
 import type { SpareSources } from '../homes/spares.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
@@ -101,17 +100,6 @@ function followCommands(on: Case, target: Site | undefined): readonly string[] {
     : globalsOf(on).map((service) => pinCommand(on.view, nextTask(on.view, service, 1), target));
 }
 
-/** A constraint binds all replicas. So one that names this node would give up the homes that the others have elsewhere. */
-export function mayPin(view: ReadView, task: Task, { nodeId }: Site): boolean {
-  const service = view.get('service', task.serviceId);
-  const own = homeClaims(view, task).map(({ name }) => name);
-  return (service === undefined ? [] : nextTasks(view, service))
-    .flatMap((other) => homeClaims(view, other))
-    .filter(({ name, isPerSlot }) => isPerSlot && !own.includes(name))
-    .flatMap(({ name }) => bindingCopies(view, name))
-    .every((copy) => copy.nodeId === nodeId);
-}
-
 /** A move waits minutes for a node that is away, and nothing else may take its data meanwhile. */
 export function cancelCommands({ view, names }: Case): readonly string[] {
   const moving = names.find((name) => activeMoveOf(view, name) !== undefined);
@@ -125,7 +113,7 @@ export function freeingCommands(on: Case, target?: Site): readonly string[] {
 }
 
 /** The other node for which the fewest constraints must go. */
-export function easiestNode(on: Case): Site | undefined {
+function easiestNode(on: Case): Site | undefined {
   const [easiest] = otherNodes(on)
     .map((site) => ({ site, length: unpinCommands(on.view, on.tasks, site).join().length }))
     .sort((a, b) => a.length - b.length);

@@ -23,6 +23,8 @@ export interface MirrorWays {
   readonly lossy: readonly Way[];
   /** The mirror takes over if the home is dead, so no way that loses data is needed. */
   readonly suffices: boolean;
+  /** False if the mirror's node is away too. A backup then helps sooner. */
+  readonly isUp: boolean;
 }
 
 export interface UnmetLabel {
@@ -42,7 +44,7 @@ export function mirrorWays(on: Case): MirrorWays {
   const record = mirrorIn(on);
   const site = record?.mirror;
   if (record === undefined || site === undefined || view.get('node', site.nodeId) === undefined) {
-    return { whole: [], lossy: [], suffices: false };
+    return { whole: [], lossy: [], suffices: false, isUp: false };
   }
   const { state, wasCurrent, behindSince } = record;
   const isUp = !isNodeAway(view, site.nodeId);
@@ -57,7 +59,7 @@ export function mirrorWays(on: Case): MirrorWays {
   );
   if (wasCurrent && isUp && opening.length > 0) {
     const opened = way('promote', `let its mirror on ${site.hostname} take over with`, opening);
-    return { whole: [opened], lossy: [], suffices: false };
+    return { whole: [opened], lossy: [], suffices: false, isUp };
   }
   const suffices = mayTakeOver && state === 'current';
   const disk = on.places?.mirrors.disk(site.nodeId, record.id)?.disk;
@@ -67,7 +69,12 @@ export function mirrorWays(on: Case): MirrorWays {
     `${isUp ? '' : `bring back ${site.hostname} and `}go on from its mirror on ${site.hostname}, which may lack the last writes, with`,
     [...opening, `skein volume promote ${shellWord(record.names[0] ?? '')}`],
   );
-  return { whole: mayTakeOver ? [waiting] : [], lossy: hasCopy && !suffices ? [promotion] : [], suffices };
+  return {
+    whole: mayTakeOver ? [waiting] : [],
+    lossy: hasCopy && !suffices ? [promotion] : [],
+    suffices,
+    isUp,
+  };
 }
 
 /** The groups of this service that lack the mirror of their label, unless the leader is making it or is about to. */

@@ -32,7 +32,7 @@ export function outlook(sources: HomeSources, task: Task, released: Site): strin
       }
       return old.size === 0
         ? `${name} waits, because no other node suits it.`
-        : `${name} waits, because no node without an old copy suits it: ${waysText(releasedWays(sources.view, task, released, destination.data))}.`;
+        : `${name} waits, because no node without an old copy suits it: ${waysText(releasedWays(sources.view, task, destination.data))}.`;
     }
   }
 }

@@ -3,7 +3,7 @@ import type { Service } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { BACKUP_LABEL } from '../../../shared/model/volumes/backup.ts';
 import { MIRROR_LABEL } from '../../../shared/model/volumes/mirror.ts';
-import { dataText, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
+import { dataText, isFolder, SHARED_WRITES_LABEL, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import type { LeftData } from '../../../shared/protocol/advice.ts';
 import { labelFlag } from '../../../shared/task_data.ts';
 import { unpinWays, waysText } from './advice.ts';
@@ -75,10 +75,11 @@ function moveWarnings(sources: HomeSources, service: Service, task: Task): reado
       if (conflict.length > 0) {
         return `no node meets all constraints, so ${spec.name} stops and waits: ${waysText(conflict)}`;
       }
+      const elsewhere = isFolder(name) ? 'gets what its new node has at that path' : 'starts without it';
       const instead =
         sites.length === 1
           ? `uses the copy on ${hostsText(sites)}, without what was written at the home`
-          : 'starts without it';
+          : elsewhere;
       return `the constraints exclude ${hostsText(excluded)}, the home of ${dataText(name)}. The data stays there, and ${spec.name} ${instead}`;
     });
 }

@@ -55,7 +55,12 @@ export function planRestore(view: ReadView, wish: RestoreWish): readonly Restore
     const constraints = isCopy ? [] : constraintsOf(view, wanted);
     const site = chooseSite(view, asked, wanted.home, constraints, load);
     if (typeof site === 'string') {
-      return { data, nodeId: '', hostname: '', obstacle: site };
+      // The constraints of a restored service may name a host that is gone.
+      const free = chooseSite(view, asked, wanted.home, [], load);
+      const kept =
+        typeof free === 'string' ? undefined : constraintProblem(view, tasksOf(view, wanted), free);
+      const obstacle = kept === undefined ? site : `${kept}, and repeat this command`;
+      return { data, nodeId: '', hostname: '', obstacle };
     }
     count(site);
     const obstacle =
@@ -181,7 +186,7 @@ function outOfSight(view: ReadView, { names: all, home }: Wanted & { home: Site 
     return copy?.restoredAt !== undefined && copy.trouble !== undefined;
   });
   const restore = `skein volume restore ${names.map(shellWord).join(' ')}`;
-  const obstacle = `${home.hostname} lacks the files that were last written, and may have newer ones on a disk that is not mounted. Mount it, or run \`${restore}\``;
+  const obstacle = `${home.hostname} lacks the files that were last written, and a disk or a node that is away may have newer ones than the backup. Bring that back, or run \`${restore}\``;
   return names.length === 0 ? [] : [{ names, home, obstacle }];
 }
 

@@ -215,13 +215,13 @@ function filesProblem(sources: ChoiceSources, pieces: readonly Piece[], site: Si
       return `${dataText(chosen)} is not on a disk of ${site.hostname}, so it can have no home there`;
     }
   }
-  if (!pieces.every(({ isEmpty }) => isEmpty)) {
+  const bound = pieces.map(({ name }) => name).filter((name) => bindingCopies(view, name).length > 0);
+  // Data without a home has been given up already, so it may begin again on an empty copy.
+  if (bound.length === 0 || !pieces.every(({ isEmpty }) => isEmpty)) {
     return undefined;
   }
-  const bound = pieces.map(({ name }) => name).filter((name) => bindingCopies(view, name).length > 0);
-  const release =
-    bound.length === 0 ? '' : `, or begin empty with \`skein volume release ${wordsOf(bound)}\``;
-  return `${site.hostname} has no files in ${listed(pieces.map(({ chosen }) => dataText(chosen)))}: copy them there first${release}`;
+  const what = listed(pieces.map(({ chosen }) => dataText(chosen)));
+  return `${site.hostname} has no files in ${what}: copy them there first, or give up the data with \`skein volume release ${wordsOf(bound)}\``;
 }
 
 /** Two services each have data of this name, and nothing says whose copy this is. */

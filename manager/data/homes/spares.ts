@@ -45,26 +45,17 @@ export function sparesOf({ view, places }: SpareSources, name: string, home: Sit
     .filter(({ copy }) => copy.state === 'left' && !foreign.includes(idOf(copy)))
     .sort((a, b) => b.meta.updatedAt - a.meta.updatedAt)
     .map(({ copy }) => copy.nodeId);
-  const reported = isFolder(name) ? [] : [...(places?.nodesWith(name) ?? [])];
+  // Nodes do not report a folder that no task writes, but they do report its mark.
+  const hasFiles = (nodeId: Id) => places?.marks.get(nodeId, name)?.state !== 'missing';
+  const reported = isFolder(name)
+    ? (places?.marks.nodesWith(name).filter(hasFiles) ?? [])
+    : [...(places?.nodesWith(name) ?? [])];
   // A task cannot start on a disk of a mirror. Only a promotion opens it.
   const disks = view.byName('mirror', name).flatMap(({ mirror, former }) => [mirror, ...former]);
   return [...left, ...reported.filter((nodeId) => copyOn(view, name, nodeId) === undefined)]
     .filter((nodeId) => nodeId !== home.nodeId && view.get('node', nodeId) !== undefined)
     .filter((nodeId) => disks.every((disk) => disk?.nodeId !== nodeId))
     .map((nodeId) => siteOf(view, nodeId));
-}
-
-/** The node as which the home's host has joined again, if it may have the data. Nodes do not report unused folders. */
-export function namesakeWith({ view, places }: SpareSources, name: string, home: Site): Site | undefined {
-  const node = view
-    .byName('node', home.hostname)
-    .find(
-      ({ id, status }) =>
-        id !== home.nodeId &&
-        status.state === 'ready' &&
-        (isFolder(name) || places?.get(id, name) !== undefined),
-    );
-  return node && siteOf(view, node.id);
 }
 
 /** True if the removal of its node does not give up this home, because the data can still be had. */
@@ -75,8 +66,7 @@ export function outlivesNode(sources: SpareSources, record: CopyRecord): boolean
     copy.storage === 'local' &&
     (mirrorOf(sources.view, spec.name, copy.nodeId)?.mirror !== undefined ||
       lastBackupOf(sources.view, record) !== undefined ||
-      sparesOf(sources, spec.name, copy).length > 0 ||
-      namesakeWith(sources, spec.name, copy) !== undefined)
+      sparesOf(sources, spec.name, copy).length > 0)
   );
 }
 

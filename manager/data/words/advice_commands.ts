@@ -21,16 +21,11 @@ export function unpinCommands(view: ReadView, tasks: readonly Task[], site: Site
     );
 }
 
-/** Sends the task to the site. Only a constraint that is new gives up the home, so this avoids those that it has. */
-export function pinCommand(view: ReadView, task: Task, site: Site, home?: Site): string {
+/** For a global service, which follows no data by itself. */
+export function pinCommand(view: ReadView, task: Task, site: Site): string {
   const isUnique = view.byName('node', site.hostname).every(({ id }) => id === site.nodeId);
-  const choices = [
-    ...(isUnique ? [`node.hostname==${site.hostname}`] : []),
-    `node.id==${site.nodeId}`,
-    ...(home === undefined ? [] : [`node.id!=${home.nodeId}`]),
-  ];
-  const added = choices.filter((one) => !constraintsOf(task).includes(one)).slice(0, 1);
-  return updateCommand(task.serviceName, unmetOn(view, task, site), added);
+  const pin = isUnique ? `node.hostname==${site.hostname}` : `node.id==${site.nodeId}`;
+  return updateCommand(task.serviceName, unmetOn(view, task, site), [pin]);
 }
 
 export function unmetOn(view: ReadView, task: Task, site: Site): readonly string[] {
@@ -38,7 +33,7 @@ export function unmetOn(view: ReadView, task: Task, site: Site): readonly string
 }
 
 /** Detached, because the service may not run before the next command. */
-export function updateCommand(service: string, removed: readonly string[], added: readonly string[]): string {
+function updateCommand(service: string, removed: readonly string[], added: readonly string[]): string {
   const flags = [
     ...removed.map((one) => `--constraint-rm ${shellWord(one)}`),
     ...added.map((one) => `--constraint-add ${shellWord(one)}`),
