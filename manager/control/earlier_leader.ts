@@ -6,7 +6,7 @@ import type { ControlService } from '../../shared/protocol/control.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { ReadView } from '../store/api.ts';
 import { judgeChange } from './checks/changed_parts.ts';
-import { checkHomes } from './checks/homes.ts';
+import { checkHomes } from './checks/constraint_change.ts';
 import { checkCertificateRelease } from './calls/certificates.ts';
 import { checkClusterChange } from './calls/cluster.ts';
 import { checkTemplateRelease } from './calls/data_objects.ts';

@@ -5,6 +5,7 @@ import { hasEnded } from '../../shared/model/operation.ts';
 import { same } from '../../shared/model/same.ts';
 import { isContainerTask, isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
+import { askForCopies, mayLeaveFolder } from '../control/checks/copied_folders.ts';
 import type { Attempt } from '../operations/attempt.ts';
 import type { Driver } from '../operations/driver.ts';
 import type { OperationProgress } from '../operations/progress.ts';
@@ -22,7 +23,7 @@ import {
   withRollout,
 } from './course.ts';
 import { faultsAmong, Judge, type Standings } from './judge.ts';
-import { finishingSteps, isWait, sendingSteps, type Wait } from './steps.ts';
+import { finishingSteps, isWait, sendingSteps, specsIn, type Wait } from './steps.ts';
 
 /** Between two looks. A commit brings the next one sooner, but looks take at most a fifth of the leader's time. */
 const LOOK = { leastMs: 10, mostMs: 200, atCanaryMs: 1_000, restPerLook: 4 };
@@ -69,7 +70,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
 
   /** Makes the steps of the phase. */
   private async send(attempt: RolloutAttempt): Promise<void> {
-    const { store, random, volumes } = this.dependencies;
+    const { store, clock, random, volumes } = this.dependencies;
     const { phase, isUndoing } = attempt.operation.rollout;
     const plan = planOf(store.view, attempt.operation);
     const steps = phase === 'sending' ? sendingSteps(plan) : finishingSteps(plan);
@@ -78,6 +79,10 @@ export class RolloutDriver implements Driver<RolloutOperation> {
     while (goesOn(attempt.operation)) {
       const step = steps[attempt.operation.rollout.cursor];
       const lingering = step !== undefined && isWait(step) ? await this.wait(attempt, step) : undefined;
+      const constrained = specsIn(steps.slice(attempt.operation.rollout.cursor)).filter(mayLeaveFolder);
+      if (constrained.length > 0) {
+        await askForCopies({ store, clock, places: volumes }, constrained, attempt.signal);
+      }
       await attempt.write((operation, tx) =>
         lingering === undefined
           ? afterBatch({ tx, random, places: volumes }, operation, steps)

@@ -55,6 +55,12 @@ export function isWait(step: Step): step is Wait {
   return step.kind === 'await-ends' || step.kind === 'await-ports';
 }
 
+export function specsIn(steps: readonly Step[]): readonly ServiceSpec[] {
+  return steps
+    .filter((step) => step.kind === 'create-service' || step.kind === 'update-service')
+    .map(({ spec }) => spec);
+}
+
 export function sendingSteps(plan: RolloutPlan): readonly Step[] {
   const before = new Map(plan.servicesBefore.map((spec) => [spec.name, spec]));
   const stepsOf = ({ action, id, spec }: PlannedService): readonly Step[] => {

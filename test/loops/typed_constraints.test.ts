@@ -120,14 +120,14 @@ it('a later update does not end the wait that an automatic rollback began', asyn
   expect([scene.where(), scene.copies()]).toEqual(['', { n1: 'left', n2: 'home' }]);
 });
 
-it('after an automatic rollback of a typed constraint, the task waits and names the copy that it left', async () => {
+it('after an automatic rollback of a typed constraint, the task waits, and a person can choose the copy that it left', async () => {
   const update = policy({ failureAction: 'rollback', monitorMs: 600_000 });
   await scene.create('db', { ...using(['data'], 'node.id==n1'), update });
   await scene.type('skein service update --constraint-rm node.id==n1 --constraint-add node.id==n2 db');
   await scene.endAll('db', 'failed');
   await scene.pass();
   expect(scene.where()).toBe('');
-  await scene.type(commandsIn(await scene.waits(), 'go on from the copy')[0] ?? '');
+  await scene.type('skein volume use data');
   expect(scene.where()).toBe('n1');
 });
 
@@ -138,7 +138,9 @@ it('a typed constraint that was taken back counts no more', async () => {
     'skein service update --constraint-rm node.hostname==typo db',
   );
   expect(scene.service('db').typedConstraints).toBeUndefined();
-  expect(await refusalOf(scene.api.updateService(request('previous'), CONTEXT))).toContain('volume move');
+  expect(await refusalOf(scene.api.updateService(request('previous'), CONTEXT))).toContain(
+    'the constraints exclude',
+  );
 });
 
 it('a typed constraint that no task had followed gives up nothing in a restored state', async () => {
@@ -171,12 +173,56 @@ it('the refusal first frees the service of its old constraint', async () => {
   expect([scene.where(), scene.copies()]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
 });
 
-it('the refusal for a folder names the typed update', async () => {
-  await scene.create('db', using(['/srv/db'], 'node.id==n1'));
-  const deploy = () => scene.change('db', using(['/srv/db'], 'node.id==n3'));
-  await scene.type(...commandsIn(await refusalOf(deploy()), 'First'));
-  await deploy();
-  expect(scene.where()).toBe('n3');
+describe('a deploy with a constraint for another node than that of a bound folder', () => {
+  const FOLDER = '/srv/db';
+  const STOPPED = { mode: { kind: 'replicated', replicas: 0 } } as const;
+  const deploy = (to = 'n3') => scene.answered(() => scene.change('db', using([FOLDER], `node.id==${to}`)));
+
+  beforeEach(() => scene.create('db', using([FOLDER], 'node.id==n1')));
+
+  it.each(['none', 'empty'] as const)(
+    'is refused while that node has %s, and passes right after the copy',
+    async (found) => {
+      await scene.change('db', STOPPED);
+      await scene.pass();
+      scene.files.set(`n3 ${FOLDER}`, found);
+      expect(await refusalOf(deploy())).toContain('the constraints exclude');
+      scene.files.set(`n3 ${FOLDER}`, 'files');
+      await deploy();
+      await scene.pass();
+      expect([scene.where(), scene.copies(FOLDER)]).toEqual(['n3', { n1: 'left', n3: 'home' }]);
+    },
+  );
+
+  it('follows a copy also if the service was removed', async () => {
+    await scene.remove('db');
+    await scene.pass();
+    scene.files.set(`n3 ${FOLDER}`, 'files');
+    await scene.answered(() => scene.create('db', using([FOLDER], 'node.id==n3')));
+    await scene.pass();
+    expect(scene.where()).toBe('n3');
+  });
+
+  it('is refused while the service runs, and passes after the choice that it names', async () => {
+    scene.files.set(`n3 ${FOLDER}`, 'files');
+    await scene.type(...commandsIn(await refusalOf(deploy()), 'First').slice(0, 2));
+    await deploy();
+    expect(scene.where()).toBe('n3');
+  });
+
+  it('does not lead back to the files that were left behind', async () => {
+    await scene.type('skein service update --constraint-rm node.id==n1 --constraint-add node.id==n3 db');
+    await scene.change('db', STOPPED);
+    await scene.pass();
+    expect(await refusalOf(deploy('n1'))).toContain(`skein volume use --node n1 ${FOLDER}`);
+  });
+
+  it('passes when the data is given up as the refusal says', async () => {
+    await scene.type(...commandsIn(await refusalOf(deploy()), 'give up'));
+    await deploy();
+    await scene.pass();
+    expect(scene.where()).toBe('n3');
+  });
 });
 
 it('the refusal for a dead home names the restore on a node that suits', async () => {

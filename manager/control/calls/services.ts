@@ -17,7 +17,7 @@ import type {
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
 import { judgeServers } from '../../data/homes/second_server.ts';
-import { withTypedConstraints } from '../checks/constraint_change.ts';
+import { checkHomes, withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../data/homes/lasting.ts';
 import { inheritHomes } from '../../data/homes/settle.ts';
 import { dataWarnings, leftDataOf } from '../../data/advice/warnings.ts';
@@ -38,7 +38,7 @@ import { afterRequest } from './jobs.ts';
 import { completeOneOff } from './one_offs.ts';
 import { resolve } from '../reference.ts';
 import { judgeChange } from '../checks/changed_parts.ts';
-import { checkHomes } from '../checks/homes.ts';
+import { askForCopies, mayLeaveFolder } from '../checks/copied_folders.ts';
 import { checkDrivers } from '../checks/volume_drivers.ts';
 import { checkPluginOptions } from '../checks/plugin_options.ts';
 import { judgeProcessors } from '../checks/processors.ts';
@@ -108,6 +108,9 @@ export class ServiceCalls {
 
   async create(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<ServiceResult> {
     validateServiceSpec(request.spec);
+    if (mayLeaveFolder(request.spec)) {
+      await this.askForCopies(request.spec, context);
+    }
     const id = newId(this.calls.random);
     let warnings: readonly string[] = [];
     const service = await this.calls.writeObject(context, 'service', (tx) => {
@@ -121,6 +124,9 @@ export class ServiceCalls {
     if (request.rollback === 'none') {
       validateServiceSpec(request.spec);
     }
+    if (mayLeaveFolder(request.spec)) {
+      await this.askForCopies(request.spec, context);
+    }
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = updateService({ tx, places: this.places }, request);
@@ -132,6 +138,9 @@ export class ServiceCalls {
 
   async tryCreate(request: { readonly spec: ServiceSpec }, context: CallContext): Promise<DryRun> {
     validateServiceSpec(request.spec);
+    if (mayLeaveFolder(request.spec)) {
+      await this.askForCopies(request.spec, context);
+    }
     return this.simulate(context, (view, now) =>
       decideCreation({ view, places: this.places }, request, newId(this.calls.random), now),
     );
@@ -141,7 +150,15 @@ export class ServiceCalls {
     if (request.rollback === 'none') {
       validateServiceSpec(request.spec);
     }
+    if (mayLeaveFolder(request.spec)) {
+      await this.askForCopies(request.spec, context);
+    }
     return this.simulate(context, (view, now) => decideUpdate({ view, places: this.places }, request, now));
+  }
+
+  private askForCopies(spec: ServiceSpec, { signal }: CallContext): Promise<void> {
+    const { store, clock } = this.calls;
+    return askForCopies({ store, clock, places: this.places }, [spec], signal);
   }
 
   private async simulate(
@@ -150,7 +167,7 @@ export class ServiceCalls {
   ): Promise<DryRun> {
     const { clock, store } = this.calls;
     const decided = await this.calls.read(context, (view) => {
-      const result = decide(view, clock.now());
+      const result = decide(view, store.now());
       const warden = this.calls.wardenOf(context, view);
       warden?.refuse(warden.service(view.get('service', result.service.id)?.spec, result.service.spec));
       return result;
@@ -236,9 +253,9 @@ function decideCreation(
   const service = { id, meta: NO_META, spec, specVersion: 1 };
   checkDrivers(sources, spec);
   checkPluginOptions(sources, spec);
-  checkHomes({ view, now }, undefined, service);
+  const mayLeave = checkHomes({ ...sources, now }, undefined, service);
   return {
-    service: afterRequest(undefined, service, now),
+    service: withTypedConstraints(view, undefined, afterRequest(undefined, service, now), mayLeave),
     warnings: [...warnings, ...judgeProcessors(view, undefined, service)],
   };
 }
@@ -273,7 +290,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
     return { service: switched, warnings };
   }
   const isTyped = request.isTyped === true && request.rollback === 'none';
-  checkHomes({ view, now }, service, changed, isTyped);
+  const mayLeave = checkHomes({ ...sources, now }, service, changed, isTyped);
   const held = withHold(
     view,
     service,
@@ -281,7 +298,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
     now,
   );
   return {
-    service: withTypedConstraints(view, service, afterRequest(service, held, now), isTyped),
+    service: withTypedConstraints(view, service, afterRequest(service, held, now), mayLeave),
     warnings: [...warnings, ...judgeProcessors(view, service, changed), ...stopWarnings(changed)],
   };
 }

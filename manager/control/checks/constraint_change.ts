@@ -1,8 +1,8 @@
 // Judges new constraints of a service against the homes of its data. Only those that a person types into `service update` may
-// give up a home. Any other change that excludes one is refused. Pure.
+// give up a home. Any other change that excludes one is refused, unless it follows folders that were copied. Pure.
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
-import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
+import { dataText } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../../store/api.ts';
 import { exclusionWays, waysText } from '../../data/advice/advice.ts';
 import type { AdviceSources } from '../../data/advice/advice_case.ts';
@@ -14,16 +14,19 @@ import { bindingCopies, writerOf } from '../../data/homes/records.ts';
 import { listed } from '../../data/words/waits.ts';
 import { nextTask, nextTasks } from '../../data/homes/next_task.ts';
 import { allows, constraintsOf } from '../../data/homes/whereabouts.ts';
+import { unmetOn } from '../../data/words/advice_commands.ts';
+import { precondition } from '../errors.ts';
+import { nodeOfCopies } from './copied_folders.ts';
 
 /** @returns the changed service, which remembers the typed constraints that may send it away from its data */
 export function withTypedConstraints(
   view: ReadView,
-  stored: Service,
+  stored: Service | undefined,
   changed: Service,
   isTyped: boolean,
 ): Service {
   const { typedConstraints: earlier = [], ...service } = changed;
-  const before = stored.spec.task.placement?.constraints ?? [];
+  const before = stored?.spec.task.placement?.constraints ?? [];
   const typedConstraints = (service.spec.task.placement?.constraints ?? []).filter((one) =>
     before.includes(one) ? earlier.includes(one) : isTyped && maySendAway(view, service, one),
   );
@@ -31,19 +34,21 @@ export function withTypedConstraints(
 }
 
 /**
- * Why a change is refused, and what to do. Undefined if it excludes no home that was allowed before.
  * @param stored absent for a new service
  * @param isTyped a person has typed it, so its new constraints may give up a home. Its new mounts may not
+ * @returns whether its new constraints may send it away from its home
+ * @throws SkeinError if the change excludes a home that was allowed before. The message says what to do
  */
-export function exclusionProblem(
+export function checkHomes(
   sources: AdviceSources,
   stored: Service | undefined,
   changed: Service,
-  isTyped: boolean,
-): string | undefined {
+  isTyped = false,
+): boolean {
   const { view } = sources;
   const isMeant = (one: string) => isTyped && !stored?.spec.task.placement?.constraints.includes(one);
   const isConstrained = (changed.spec.task.placement?.constraints.length ?? 0) > 0;
+  let followsCopies = false;
   for (const task of isConstrained ? nextTasks(view, changed) : []) {
     const excluded = homeClaims(view, task, changed.spec).flatMap((claim) => {
       const known = constraintsFor(view, stored, task.slot, claim.name);
@@ -55,22 +60,31 @@ export function exclusionProblem(
         .map((home) => ({ name: claim.name, home }));
     });
     const home = excluded[0]?.home;
-    if (home !== undefined) {
-      const names = excluded.filter((one) => one.home.nodeId === home.nodeId).map(({ name }) => name);
-      const ways = exclusionWays(sources, task, home, names);
-      const limit = ways.some(({ kind }) => kind === 'move')
-        ? ''
-        : `, and \`skein volume move\` takes no ${names.some(isFolder) ? 'bound folder' : 'volume from there now'}`;
-      const isRollback = stored !== undefined && same(stored.previousSpec, changed.spec);
-      const updatesFirst = (ways[0]?.commands.length ?? 0) > 1;
-      const afterwards =
-        isRollback && updatesFirst
-          ? `. After an update, a plain rollback no longer leads to this spec: find its number with \`skein service history ${changed.spec.name}\`, and give it to --to`
-          : '';
-      return `the constraints exclude ${home.hostname}, the home of ${listed(names.map(dataText))}${limit}. First ${waysText(ways)}${afterwards}`;
+    if (home === undefined) {
+      continue;
     }
+    const names = excluded.filter((one) => one.home.nodeId === home.nodeId).map(({ name }) => name);
+    // Only a constraint that the service does not have yet can send it away.
+    const hasNewConstraint = unmetOn(view, task, home).some(
+      (one) => !stored?.spec.task.placement?.constraints.includes(one),
+    );
+    const hasOneHome = names.length === excluded.length;
+    if (hasNewConstraint && hasOneHome && nodeOfCopies(sources, task, home, names) !== undefined) {
+      followsCopies = true;
+      continue;
+    }
+    const ways = exclusionWays(sources, task, home, names);
+    const isRollback = stored !== undefined && same(stored.previousSpec, changed.spec);
+    const updatesFirst = (ways[0]?.commands.length ?? 0) > 1;
+    const afterwards =
+      isRollback && updatesFirst
+        ? `. After an update, a plain rollback no longer leads to this spec: find its number with \`skein service history ${changed.spec.name}\`, and give it to --to`
+        : '';
+    throw precondition(
+      `the constraints exclude ${home.hostname}, the home of ${listed(names.map(dataText))}. First ${waysText(ways)}${afterwards}`,
+    );
   }
-  return undefined;
+  return isTyped || followsCopies;
 }
 
 /** False if the service has no data, or if the constraint allows all its homes. A later label of a node then moves nothing. */
