@@ -5,6 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Startable } from '../../shared/lifecycle.ts';
+import { hasFeature } from '../../shared/model/features.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { NodeMark } from '../../shared/model/volumes/mark.ts';
 import type { Node } from '../../shared/model/node.ts';
@@ -12,6 +13,7 @@ import type { AgentMessage, DispatcherMessage, DispatcherService } from '../../s
 import type { ChannelAnnouncement, ChannelAnnouncer } from '../../shared/protocol/channels.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { KEEPALIVE_TIMEOUT_MS } from '../../shared/rpc/limits.ts';
+import { expectedCounts } from '../data/homes/counts.ts';
 import { forgetRemoved, removedVolumes } from '../data/homes/release.ts';
 import type { Store } from '../store/api.ts';
 import { AddressClaimWriter } from './claims/address_claim_writer.ts';
@@ -49,6 +51,7 @@ import {
   requireMember,
 } from './sessions/registration.ts';
 import { type AgentAbilities, Session } from './sessions/session.ts';
+import { Twins } from './sessions/twins.ts';
 import { receiveStatus } from './status/status_reports.ts';
 import { StatusWriter } from './status/status_writer.ts';
 import { usualPeriodReader } from './liveness/usual_period.ts';
@@ -67,6 +70,7 @@ interface LeaderState {
   readonly claims: AddressClaimWriter;
   readonly facts: NodeFacts;
   readonly awaited: AwaitedNodes;
+  readonly twins: Twins;
 }
 
 /** Runs while this manager leads. It can be started again. */
@@ -114,6 +118,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.leaderState = {
       orphans,
       awaited,
+      twins: new Twins(clock),
       statuses: new StatusWriter({ store, clock, log, volumes }),
       claims: new AddressClaimWriter({ store, random, clock, sessions: this.sessions }),
       facts: new NodeFacts({ store, clock, sessions: this.sessions }),
@@ -178,7 +183,10 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     const iterator = messages[Symbol.asyncIterator]();
     const { ready, volumes, marks, abilities } = checkRegister(await firstOf(iterator, this.clock), peer);
     const leaderState = this.requireLeaderState();
+    const host = `${ready.description.hostname} at ${peer.address}`;
+    const twins = leaderState.twins.note(peer.nodeId, host, this.sessions.get(peer.nodeId)?.host);
     const session = this.open(peer.nodeId, abilities, peer.address);
+    session.host = host;
     session.peerAddress = peer.address;
     const onAbort = () => {
       this.spare(session);
@@ -189,7 +197,8 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
       // Before the node is ready, so that the scheduler can send replicas to their data there.
       this.dependencies.volumes.replace(peer.nodeId, volumes);
       this.noteData(peer.nodeId, marks);
-      await writeReady(this.store, peer.nodeId, ready);
+      await writeReady(this.store, peer.nodeId, ready, twins);
+      this.sendCounts(session);
       leaderState.distribution.welcome(session);
       this.dependencies.volumes.paths.reset();
       void this.read(session, iterator);
@@ -409,6 +418,15 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     });
   }
 
+  /** Before the session's first task, so that none starts on an older copy. */
+  private sendCounts({ nodeId, queue }: Session): void {
+    const node = this.store.view.get('node', nodeId);
+    const orders = expectedCounts(this.store.view, nodeId);
+    if (node !== undefined && hasFeature(node, 'data-rules') && orders.length > 0) {
+      queue.push({ kind: 'mark-data', orders });
+    }
+  }
+
   /** A record ends with its volume. If this write is lost, the node's next registration repeats it. */
   private noteData(nodeId: Id, marks: readonly NodeMark[] | undefined, removed?: readonly string[]): void {
     const { store, volumes: places, log } = this.dependencies;
@@ -430,6 +448,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.dependencies.volumes.forget(nodeId);
     this.leaderState?.awaited.forget(nodeId);
     this.leaderState?.orphans.forget(nodeId);
+    this.leaderState?.twins.forget(nodeId);
     this.sessions.get(nodeId)?.queue.fail(nodeRemoved(nodeId));
   }
 }

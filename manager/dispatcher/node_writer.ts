@@ -34,18 +34,28 @@ const MAX_PROXY_TEXT = 1_024;
 
 /**
  * Marks the node as ready. It always makes a commit, even without a change, because the session's versions start from it.
+ * @param twinHosts take the node's session from each other
  * @throws SkeinError `node-removed` when the node is not a member any more
  */
-export async function writeReady(store: Store, nodeId: Id, ready: ReadyNode): Promise<void> {
+export async function writeReady(
+  store: Store,
+  nodeId: Id,
+  ready: ReadyNode,
+  twinHosts?: readonly string[],
+): Promise<void> {
   await store.update((tx) => {
     const node = tx.get('node', nodeId);
     if (node === undefined) {
       throw nodeRemoved(nodeId);
     }
     const { description, vtepAddress, address } = ready;
+    // Each session reports its proxy again, unless the node serves no domain any more.
+    const { twins: _, ...single } = withProxy(tx, node, 'off');
+    const hasTwins =
+      twinHosts !== undefined && managerUpgradeProblem(tx.managers(), 'data-rules', '') === undefined;
     tx.update('node', {
-      // Each session reports it again, unless the node serves no domain any more.
-      ...withProxy(tx, node, 'off'),
+      ...single,
+      ...(hasTwins && { twins: { hosts: twinHosts, seenAt: tx.now } }),
       description,
       vtepAddress,
       status: { state: 'ready', message: '', address },

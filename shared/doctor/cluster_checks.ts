@@ -34,6 +34,8 @@ import { checkBackups } from './backup_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
 const ABSENT_NOTICE_MS = 14 * DAY_MS;
+/** Two hosts with one id register every few seconds. After this time without that, one of them is off. */
+const TWINS_CALM_MS = 60_000;
 
 export interface ClusterState {
   readonly nodes: readonly Node[];
@@ -65,6 +67,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
   return [
     ...checkManagers(cluster),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
+    ...cluster.nodes.flatMap((node) => checkTwins(node, now)),
     ...checkData(cluster.copies ?? []),
     ...checkPlugins(cluster.nodes, cluster.tasks),
     ...checkSharing(cluster.copies ?? []),
@@ -180,6 +183,25 @@ function checkPresence(node: Node, cluster: ClusterState, now: number): readonly
   return role === 'worker' && left < ABSENT_NOTICE_MS
     ? [absent, { ...there, severity: 'warning', check: 'certificates', aspect: 'node', problem }]
     : [absent];
+}
+
+/** No command mends it, because only a person knows which host is the clone. */
+function checkTwins(node: Node, now: number): readonly Finding[] {
+  const { twins } = node;
+  if (twins === undefined || now - twins.seenAt > TWINS_CALM_MS) {
+    return [];
+  }
+  return [
+    {
+      severity: 'critical',
+      check: 'nodes',
+      node: '',
+      subject: { kind: 'node', name: node.id },
+      aspect: 'twins',
+      problem: `Two hosts have the id of node ${node.id}: ${twins.hosts.join(' and ')}. They take its tasks from each other. Switch off the one that is a clone. To make it a node of its own, run \`skein swarm leave --force\` there while it cannot reach the managers, and let it join.`,
+      command: `skein node ps ${node.id}`,
+    },
+  ];
 }
 
 function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {

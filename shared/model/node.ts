@@ -111,6 +111,16 @@ export interface Node {
   readonly drainDeadline?: number;
   /** Absent while the node has no domain to serve. */
   readonly proxy?: NodeProxy;
+  /** Two hosts took the node's session from each other when it last registered. */
+  readonly twins?: NodeTwins;
+}
+
+/** One host is a clone of the other, and has its certificate. */
+export interface NodeTwins {
+  /** Each as `name at address`. */
+  readonly hosts: readonly string[];
+  /** Epoch ms. */
+  readonly seenAt: number;
 }
 
 /** The addresses at which other nodes reach this one: for the cluster's own traffic, and for tunnels. */

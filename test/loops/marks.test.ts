@@ -1,4 +1,5 @@
-// The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as their agents would send them.
+// The leader's side of marks: the real control loops, with reports of n1, n2 and n3 as agents of release 1.2.0 would send
+// them. counts.test.ts has agents whose marks count.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { replaceManagers } from '../../manager/data/backups/restore.ts';
 import { planRestore } from '../../manager/data/backups/restore_plan.ts';
@@ -268,16 +269,6 @@ describe('a home with a mark', () => {
     );
     await register(other, later(first));
     expect([where(), copies()]).toEqual([home, { [home]: 'home', [other]: 'left' }]);
-  });
-
-  it('follows its host to a new node id, but not a clone of a node that is up', async () => {
-    await loops.setNode('again', { state: 'ready' });
-    await register('again', first);
-    await pass();
-    expect(copies()).toEqual({ [home]: 'home' });
-    await loops.setNode(home, { state: 'down' });
-    await pass();
-    expect([where(), copies(), markAt('again')]).toEqual(['again', { again: 'home' }, first]);
   });
 
   it('frees the tasks that were sent to the old entry of its host', async () => {

@@ -49,9 +49,9 @@ export class TestAgent {
   private sequence = 0;
   private number = 0;
 
-  constructor(dispatcher: DispatcherService, nodeId: Id, clusterId = 'cluster') {
+  constructor(dispatcher: DispatcherService, nodeId: Id, clusterId = 'cluster', address = '192.0.2.1') {
     this.nodeId = nodeId;
-    const peer = { kind: 'node' as const, nodeId, role: 'worker' as const, clusterId, address: '192.0.2.1' };
+    const peer = { kind: 'node' as const, nodeId, role: 'worker' as const, clusterId, address };
     void this.run(dispatcher.session(this.said, { peer, signal: this.abort.signal }));
   }
 

@@ -27,7 +27,7 @@ export interface VolumeSource {
   onChange(listener: (isUrgent?: boolean) => void): () => void;
 }
 
-export type MarkSource = Pick<DataMarks, 'list' | 'obey' | 'onChange'>;
+export type MarkSource = Pick<DataMarks, 'list' | 'obey' | 'expect' | 'raiseAll' | 'onChange'>;
 
 interface Report {
   readonly volumes: readonly NodeVolume[];
@@ -67,7 +67,7 @@ export class VolumeTeller {
   start(): void {
     this.stopListening = [
       this.volumes.onChange((isUrgent) => this.schedule(isUrgent)),
-      this.marks?.onChange(() => this.schedule()),
+      this.marks?.onChange((isUrgent) => this.schedule(isUrgent)),
     ];
   }
 
@@ -122,12 +122,26 @@ export class VolumeTeller {
 
   /** One order at a time, for the same reason. */
   obey(orders: readonly MarkOrder[]): void {
-    for (const order of orders.filter(({ name }) => !this.ordered.has(name))) {
-      this.ordered.add(order.name);
-      void this.orders
-        .run(async () => this.marks?.obey(order))
-        .finally(() => this.ordered.delete(order.name));
+    this.marks?.expect(orders);
+    const fresh = orders.filter(({ name }) => !this.ordered.has(name));
+    for (const order of fresh.filter(({ count }) => count === undefined)) {
+      this.enqueue([order], async () => this.marks?.obey(order));
     }
+    const raises = fresh.filter(({ action }) => action === 'raise');
+    if (raises.length > 0) {
+      this.enqueue(raises, async () => this.marks?.raiseAll(raises));
+    }
+  }
+
+  private enqueue(orders: readonly MarkOrder[], work: () => Promise<void>): void {
+    for (const { name } of orders) {
+      this.ordered.add(name);
+    }
+    void this.orders.run(work).finally(() => {
+      for (const { name } of orders) {
+        this.ordered.delete(name);
+      }
+    });
   }
 
   private async read(): Promise<Report> {

@@ -31,6 +31,8 @@ export interface Part {
   readonly paths: ReadonlyMap<string, string>;
   /** By name: its generation, as `markText` writes it. Data without a mark has no entry. */
   readonly marks: ReadonlyMap<string, string>;
+  /** By name: the counter of its mark. Nodes before 1.3.0 save none. */
+  readonly counts?: ReadonlyMap<string, number>;
   /** By name: the paths below it that a label has left out. */
   readonly without: ReadonlyMap<string, readonly string[]>;
   /** By name. Folders have no entry, and neither have the volumes that 1.1.0 saved. */
@@ -54,10 +56,16 @@ export function draftTags(series: string): readonly string[] {
 }
 
 /** What a part takes from its job. */
-export function partOf({ kind, nodeId, data }: Pick<BackupJob, 'kind' | 'nodeId' | 'data'>) {
+export function partOf({
+  kind,
+  nodeId,
+  data,
+  counts,
+}: Pick<BackupJob, 'kind' | 'nodeId' | 'data'> & Pick<Part, 'counts'>) {
   return {
     kind,
     nodeId,
+    ...(counts && { counts }),
     marks: new Map(
       data.filter(({ expected }) => expected).map(({ name, expected }) => [name, markText(expected?.mark)]),
     ),
@@ -67,7 +75,16 @@ export function partOf({ kind, nodeId, data }: Pick<BackupJob, 'kind' | 'nodeId'
 
 export function partTags(
   series: string,
-  { key, kind, nodeId, paths, marks, without, volumes = new Map() }: Omit<Part, 'snapshotId'>,
+  {
+    key,
+    kind,
+    nodeId,
+    paths,
+    marks,
+    counts = new Map(),
+    without,
+    volumes = new Map(),
+  }: Omit<Part, 'snapshotId'>,
 ): readonly string[] {
   return [
     `skein-${kind}`,
@@ -77,6 +94,7 @@ export function partTags(
     ...Array.from(paths.keys(), (name) => tag('name', name)),
     ...[...paths].flatMap(([name, path]) => (path === '' ? [] : tag(tag('path', name), path))),
     ...Array.from(marks, ([name, mark]) => tag(tag('mark', name), mark)),
+    ...Array.from(counts, ([name, count]) => tag(tag('count', name), String(count))),
     ...[...without].flatMap(([name, all]) => all.map((path) => tag(tag('without', name), path))),
     ...[...volumes].flatMap(([name, volume]) => volumeTags(name, volume)),
   ];
@@ -148,6 +166,9 @@ function readPart(snapshot: Snapshot): readonly Part[] {
   const volumes = readVolumes(snapshot);
   const byName = <T>(read: (name: string) => T) =>
     valuesOf(snapshot, 'name').map((name) => [name, read(name)] as const);
+  const counts = new Map(
+    byName((name) => Number(firstValue(snapshot, tag('count', name)))).filter(([, count]) => count > 0),
+  );
   return KINDS.filter((kind) => snapshot.tags.includes(`skein-${kind}`)).map((kind) => ({
     snapshotId: snapshot.id,
     key: firstValue(snapshot, 'part'),
@@ -160,6 +181,7 @@ function readPart(snapshot: Snapshot): readonly Part[] {
     without: new Map(
       byName((name) => valuesOf(snapshot, tag('without', name))).filter(([, all]) => all.length > 0),
     ),
+    ...(counts.size > 0 && { counts }),
     ...(volumes.size > 0 && { volumes }),
   }));
 }

@@ -16,7 +16,7 @@ import type { ContainerRuntime } from '../runtime/runtime.ts';
 import type { LocalVolume } from '../volume/api.ts';
 import type { LocalVolumes } from '../volume/local_volumes.ts';
 import type { DataMarks } from '../volume/marks/data_marks.ts';
-import { draftTags, FILENAMES, partOf, partTags, type SavedVolume } from './catalog.ts';
+import { draftTags, FILENAMES, type Part, partOf, partTags, type SavedVolume } from './catalog.ts';
 import { dumpOf } from './dump.ts';
 import { backupFailed } from './errors.ts';
 import { omittedPaths } from './omitted.ts';
@@ -36,7 +36,7 @@ export interface NodeBackupsDependencies {
   readonly random: Random;
   readonly runtime: ContainerRuntime;
   readonly volumes: LocalVolumes;
-  readonly marks: Pick<DataMarks, 'check' | 'noteArrival'>;
+  readonly marks: Pick<DataMarks, 'check' | 'count' | 'noteArrival'>;
   readonly images: LocalImageStore;
 }
 
@@ -49,6 +49,8 @@ export interface SaveOrder extends Pick<BackupJob, 'kind' | 'names' | 'data' | '
   readonly keyIds: readonly string[];
   readonly maxPauseMs: number;
 }
+
+type CountedOrder = SaveOrder & Pick<Part, 'counts'>;
 
 export interface RestoreOrder {
   readonly target: BackupTarget;
@@ -82,15 +84,17 @@ export class NodeBackups {
 
   save(order: SaveOrder, work: Work): Promise<Saved> {
     const restic = this.open(order.target);
-    const once = () =>
+    const once = (counted: CountedOrder) =>
       order.kind === 'files'
         ? this.dependencies.volumes.sideWork.run(order.names, work.signal, (signal) =>
-            this.saveData(restic, order, { ...work, signal }),
+            this.saveData(restic, counted, { ...work, signal }),
           )
-        : this.saveStream(restic, order, work);
+        : this.saveStream(restic, counted, work);
     return this.saves.run(async () => {
       await this.requireData(order, work);
-      const saved = await restic.whenUnlocked(work, once);
+      const marked = order.data.map(({ expected }) => expected).filter((one) => one !== undefined);
+      const counts = await untilAborted(this.dependencies.marks.count(marked), work.signal);
+      const saved = await restic.whenUnlocked(work, () => once({ ...order, counts }));
       // A disk may have gone meanwhile. No backup names the snapshot then.
       await this.requireData(order, work);
       return saved;
@@ -148,7 +152,7 @@ export class NodeBackups {
     }
   }
 
-  private async saveData(restic: Restic, order: SaveOrder, work: Work): Promise<Saved> {
+  private async saveData(restic: Restic, order: CountedOrder, work: Work): Promise<Saved> {
     const { random, volumes } = this.dependencies;
     const { series, parent, maxPauseMs } = order;
     try {
@@ -197,7 +201,7 @@ export class NodeBackups {
     return realpath(path);
   }
 
-  private async saveStream(restic: Restic, order: SaveOrder, work: Work): Promise<Saved> {
+  private async saveStream(restic: Restic, order: CountedOrder, work: Work): Promise<Saved> {
     const { random, runtime, images } = this.dependencies;
     const { dump, names } = order;
     const input: Input = (signal) =>

@@ -14,6 +14,7 @@ interface Made {
   /** Empty: none. */
   readonly mark?: string;
   readonly name?: string;
+  readonly count?: number;
 }
 
 /** Without a time, the clock runs backwards. */
@@ -29,11 +30,12 @@ function backup(number: number, made: Made = {}): Snapshot[] {
   const key = `${series}${number}`;
   const paths = new Map([[name, '/data']]);
   const marks = new Map(mark === '' ? [] : [[name, mark]]);
+  const counts = new Map(made.count === undefined ? [] : [[name, made.count]]);
   return [
     { id: `draft ${key}`, tags: draftTags(series) },
     {
       id: `part ${key}`,
-      tags: partTags(series, { key, kind: 'files', nodeId, paths, marks, without: new Map() }),
+      tags: partTags(series, { key, kind: 'files', nodeId, paths, marks, counts, without: new Map() }),
     },
     { id: key, tags: backupTags({ clusterId: 'c', series, number, time, isComplete }, [key]) },
   ];
@@ -122,4 +124,14 @@ it('a generation is earlier once a complete backup lacks it', () => {
   const history = [{ mark: 'x.1.n' }, { mark: 'x.2.n' }, { name: 'other', isComplete: false }];
   const all = readBackups(history.flatMap((made, index) => backup(index + 1, { ...made, time: index })));
   expect(lastOfEarlierGenerations(all).map(({ backup: { number } }) => number)).toEqual([1]);
+});
+
+it.each([
+  ['counters that rise spare nothing', [1, 2, 2, 5], [4]],
+  ['a backup with a higher counter than the home stays', [4, 9, 5], [2, 3]],
+  ['it stays when the home has counted past it', [9, 5, 8, 12, 13], [1, 2, 5]],
+  ['a node that goes back to 1.2.0 saves no counter, and that is no fall', [9, undefined, 10], [3]],
+])('%s', (_title, counts, kept) => {
+  const history = counts.map((count) => ({ mark: 'a.1.n', ...(count !== undefined && { count }) }));
+  expect(left(history, { keep: 1 }).map(({ number }) => number)).toEqual(kept);
 });

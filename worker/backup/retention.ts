@@ -20,7 +20,7 @@ export interface Retention extends Pick<BackupSettings, 'keep' | 'periods'> {
   readonly series: string;
 }
 
-/** The last backup of one generation of a volume or folder. */
+/** A backup of one generation of a volume or folder. */
 export interface LastSaved {
   readonly name: string;
   readonly backup: Backup;
@@ -43,24 +43,53 @@ export function expired(
     ...backups.filter(({ number }) => number >= oldest),
     ...(periods === undefined ? [] : lastOfPeriods(complete, periods)),
   ]);
-  const needed = snapshotsOf([...kept, ...lastOfGenerations(backups).map(({ backup }) => backup)]);
+  const spared = [...lastOfGenerations(backups), ...aheadOfHomes(backups)];
+  const needed = snapshotsOf([...kept, ...spared.map(({ backup }) => backup)]);
   return own.map(({ id }) => id).filter((id) => !needed.has(id));
 }
 
-/** Data without a mark, such as that of release 1.1.0, counts as one generation on each node. */
 export function lastOfGenerations(newestFirst: readonly Backup[]): readonly LastSaved[] {
-  const last = new Map<string, LastSaved>();
+  return byGeneration(newestFirst).flatMap((saved) => saved.slice(0, 1));
+}
+
+/**
+ * A host went back to a snapshot before the store had its last counter, so its task goes on with older files. The backups
+ * from before have a higher counter than a later one, and rows that the home lacks. They stay until a person forgets them.
+ * So does the later backup with the lowest counter, because only that one shows the fall once the home has counted on.
+ */
+function aheadOfHomes(newestFirst: readonly Backup[]): readonly LastSaved[] {
+  const spared = new Set<LastSaved>();
+  for (const generation of byGeneration(newestFirst)) {
+    let lowest: LastSaved | undefined;
+    for (const saved of generation.filter((one) => countIn(one) > 0)) {
+      if (lowest !== undefined && countIn(saved) > countIn(lowest)) {
+        spared.add(saved).add(lowest);
+      } else {
+        lowest = saved;
+      }
+    }
+  }
+  return [...spared];
+}
+
+function countIn({ name, part }: LastSaved): number {
+  return part.counts?.get(name) ?? 0;
+}
+
+/** Each list is newest first. Data without a mark, such as that of release 1.1.0, counts as one generation on each node. */
+function byGeneration(newestFirst: readonly Backup[]): readonly (readonly LastSaved[])[] {
+  const generations = new Map<string, LastSaved[]>();
   for (const backup of newestFirst) {
     for (const part of backup.parts.filter(({ kind }) => kind !== 'image')) {
       for (const name of part.paths.keys()) {
         const generation = JSON.stringify([name, part.marks.get(name) ?? part.nodeId]);
-        if (!last.has(generation)) {
-          last.set(generation, { name, backup, part });
-        }
+        const saved = generations.get(generation) ?? [];
+        saved.push({ name, backup, part });
+        generations.set(generation, saved);
       }
     }
   }
-  return [...last.values()];
+  return [...generations.values()];
 }
 
 /** Of the generations that the last complete backup of their cluster no longer has. */

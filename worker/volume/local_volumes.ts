@@ -212,6 +212,11 @@ export class LocalVolumes {
     return this.records.all();
   }
 
+  /** Has the volume's record and `_data`, if the volume exists. */
+  folderOf(name: string): string {
+    return this.records.folderOf(name);
+  }
+
   /** The volume as the disk has it now. */
   find(name: string): Promise<LocalVolume | undefined> {
     return this.definitions.run(name, () => this.fromDisk(name));

@@ -150,6 +150,10 @@ export class VolumeRecords {
     records.set(name, this.volumeOf({ ...volume, name }, volume.usedAt));
   }
 
+  folderOf(name: string): string {
+    return join(this.directory, name);
+  }
+
   stagingPath(id: string): string {
     return join(this.directory, `${STAGING}${id}`);
   }

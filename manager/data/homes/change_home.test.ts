@@ -67,9 +67,10 @@ describe('a change of a home', () => {
     const writers = readSources()
       .filter(({ path }) => path.startsWith('manager/') && !/\.test\.ts$|\/test\//.test(path))
       .filter(({ text }) => /\.(?:create|update)\('volume'/.test(text));
-    // Release 1.1.0 keeps its moves in the same table.
+    // Release 1.1.0 keeps its moves in the same table. The counters of marks are there too, and are no copies.
     expect(writers.map(({ path }) => path).sort()).toEqual([
       'manager/data/homes/change_home.ts',
+      'manager/data/homes/counts.ts',
       'manager/operations/records.ts',
     ]);
   });

@@ -10,11 +10,12 @@ import {
 } from '../../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, markOf, waitsForData } from '../../../shared/model/volumes/volume.ts';
 import type { ReadView } from '../../store/api.ts';
+import { isBehind } from './counts.ts';
 import { learnMark } from './learn_marks.ts';
 import { confirmed, expectedOf, type HomeWriter, managersKnowMarks, withMark } from './marks.ts';
 import { changeHome, noRecord } from './change_home.ts';
 import { copiesOf, copyOn, hasStarted, usersOn } from './records.ts';
-import { recordsOn } from './release.ts';
+import { recordsOn, shutDown } from './release.ts';
 import { settleLate } from './settle.ts';
 import type { HomeSources } from './whereabouts.ts';
 
@@ -70,6 +71,12 @@ export function compareMark(on: HomeWriter, name: string, nodeId: Id): void {
   const { trouble: _, ...sound } = home;
   const trouble = troubleOf(on, name, home, told);
   changeHome(tx, 'noted', name, { ...sound, ...(trouble && { trouble }) });
+  if (told !== undefined && isBehind(tx, told) && trouble === 'older' && copy.trouble !== 'older') {
+    // The host has returned to a snapshot with its memory, so a task may still run. The next one waits.
+    for (const task of usersOn(tx, name, nodeId).filter(hasStarted)) {
+      shutDown(tx, task);
+    }
+  }
 }
 
 /** What the node must still write. */
@@ -136,7 +143,7 @@ function troubleOf(
 ): DataTrouble | undefined {
   const { nodeId, mark } = home;
   if (told !== undefined && isSameMark(told.mark, markOf(home))) {
-    return TROUBLE_OF_STATE[told.state];
+    return isBehind(tx, told) ? 'older' : TROUBLE_OF_STATE[told.state];
   }
   const isThere = !isFolder(name) && places.get(nodeId, name) !== undefined;
   if (

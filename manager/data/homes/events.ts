@@ -193,7 +193,7 @@ export const HOME_CHANGES = [
     event: 'older-copy',
     from: ['none', 'left'],
     to: 'left',
-    scenario: 'A node has an earlier generation that the records lack',
+    scenario: 'A node has an earlier generation that the records lack, or a lower counter, as a clone has',
   },
   // Facts
   {

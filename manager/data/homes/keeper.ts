@@ -1,6 +1,7 @@
 // Keeps the records true, one node at a time. It gives running tasks a home after an upgrade, finds a host again after a
 // restore, stores what nodes say of their file systems and marks, and stops replicas that run away from their data.
 import { followsCompose } from '../../../shared/api/stack_labels.ts';
+import type { Timer } from '../../../shared/clock.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
 import { hasFeature } from '../../../shared/model/features.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -9,7 +10,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
-import { isSameMark } from '../../../shared/model/volumes/mark.ts';
+import { isSameMark, type MarkOrder } from '../../../shared/model/volumes/mark.ts';
 import { type Copy, isFolder, waitsForData } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import type { ReadView, Store, StoreChange } from '../../store/api.ts';
@@ -28,6 +29,14 @@ import { adoptRunning, isAstray, weightWithHomes } from './settle.ts';
 import { isOnMirror } from './mirror_records.ts';
 import { isLostNode } from './absent_nodes.ts';
 import { compareMark, namesToCompare, ordersFor } from './compare_marks.ts';
+import {
+  hasNewCounts,
+  keepCounts,
+  RAISE_EVERY_MS,
+  raisesOfWritten,
+  rivalledHomes,
+  urgentRaises,
+} from './counts.ts';
 import { expectsOtherData, type HomeWriter, leftBehind } from './marks.ts';
 import type { HomeSources } from './whereabouts.ts';
 
@@ -47,6 +56,7 @@ export class HomeKeeper implements Startable {
   private readonly dependencies: HomeKeeperDependencies;
   private readonly loop: DueLoop;
   private stopListening: (() => void) | undefined;
+  private raising: Timer | undefined;
 
   constructor(dependencies: HomeKeeperDependencies) {
     this.dependencies = dependencies;
@@ -60,17 +70,32 @@ export class HomeKeeper implements Startable {
 
   start(): Promise<void> {
     this.stopListening = this.dependencies.volumes.onReport((nodeId) => this.loop.ask(nodeId));
+    this.keepRaising();
     return this.loop.start();
   }
 
   stop(): Promise<void> {
     this.stopListening?.();
+    this.raising?.cancel();
     return this.loop.stop();
+  }
+
+  private keepRaising(): void {
+    const { clock, store, volumes: places } = this.dependencies;
+    this.raising = clock.after(RAISE_EVERY_MS, () => {
+      this.keepRaising();
+      for (const nodeId of allNodes(store.view)) {
+        places.marks.order(nodeId, raisesOfWritten({ view: store.view, places }, nodeId));
+      }
+    });
   }
 
   private async handle(nodeId: Id): Promise<number | undefined> {
     const { store, volumes: places } = this.dependencies;
     await keepMarks(store, places, nodeId);
+    for (const homeId of rivalledHomes({ view: store.view, places }, nodeId)) {
+      this.loop.ask(homeId);
+    }
     const node = store.view.get('node', nodeId);
     const former =
       node === undefined
@@ -96,7 +121,7 @@ export class HomeKeeper implements Startable {
     if (former.some(({ isThere }) => isThere === undefined)) {
       return store.now() + ANSWER_WAIT_MS;
     }
-    const orders = node?.status.state === 'down' ? [] : ordersFor({ view: store.view, places }, nodeId);
+    const orders = node?.status.state === 'down' ? [] : allOrders({ view: store.view, places }, nodeId);
     const isInPlace = (name: string) =>
       !isOnMirror(store.view, name, nodeId) ||
       places.mirrors.disksOn(nodeId).some(({ inside }) => inside.some((one) => one.name === name));
@@ -122,6 +147,13 @@ async function keepMarks(store: Store, places: VolumePlaces, nodeId: Id): Promis
       }
     });
   }
+  if (hasNewCounts({ view: store.view, places }, nodeId)) {
+    await store.update((tx) => keepCounts(tx, places, nodeId));
+  }
+}
+
+function allOrders(sources: HomeSources, nodeId: Id): readonly MarkOrder[] {
+  return [...ordersFor(sources, nodeId), ...urgentRaises(sources, nodeId)];
 }
 
 async function keepTasks(store: Store, places: VolumePlaces, nodeId: Id): Promise<void> {
@@ -205,13 +237,16 @@ function mayBeMarked({ tx, places }: HomeWriter, name: string, { nodeId, nextMar
   );
 }
 
-/** A restore removes the old managers and keeps their homes. Such a host joins again under its name, with a new id. */
+/**
+ * A restore removes the old managers and keeps their homes. Such a host joins again under its name, with a new id.
+ * The name counts only for data without a mark, as in a backup of release 1.1.0. learn_marks.ts knows the others.
+ */
 function formerHomes(view: ReadView, node: Node): readonly CopyRecord[] {
   return view
     .volumesByHostname(node.description?.hostname ?? '')
     .filter(isCopyRecord)
     .filter(({ copy }) => copy.state === 'home' && view.get('node', copy.nodeId) === undefined)
-    .filter(({ copy }) => !isLostNode(view, copy.nodeId));
+    .filter(({ copy }) => copy.mark === undefined && !isLostNode(view, copy.nodeId));
 }
 
 /** A new machine may have the name of the old one. Undefined until the node has answered. */
@@ -285,7 +320,13 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
       ];
     }
     case 'volume': {
-      const { copy, spec } = change.object;
+      const { copy, spec, counts } = change.object;
+      if (counts !== undefined) {
+        // A home has counted on, so a node with its mark and no record turns out to be a clone.
+        return counts.flatMap(({ name }) =>
+          places.marks.nodesWith(name).filter((id) => !copyOn(view, name, id)),
+        );
+      }
       const users = view.servicesByData(spec.name).flatMap((service) => nodesOf(view, service));
       return copy === undefined ? [] : [copy.nodeId, ...users, ...places.marks.nodesWith(spec.name)];
     }

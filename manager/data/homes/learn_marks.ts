@@ -1,74 +1,164 @@
 // Changes the records when a node reports a mark that they do not have for it. The marks outlive the cluster's state: a host
-// that joins again is known by them, and a restored state learns from them which copy is the newest.
+// that joins again is known by them and their counters, and a restored state learns from them which copy is
+// the newest.
+import { assert } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isTerminal } from '../../../shared/model/task.ts';
-import { isEarlierMark, isSameMark, type NodeMark } from '../../../shared/model/volumes/mark.ts';
+import {
+  type DataMark,
+  isEarlierMark,
+  isSameMark,
+  type NodeMark,
+} from '../../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../../shared/model/volumes/volume.ts';
-import type { WriteTransaction } from '../../store/api.ts';
 import { isNodeAway } from './absent_nodes.ts';
+import { carryCount, isBehind, lastCount } from './counts.ts';
 import { confirmed, type HomeWriter, leftBehind } from './marks.ts';
 import { stopUsers } from './release.ts';
 import { changeHome, noRecord } from './change_home.ts';
 import { copiesOf, copyOn, hasStarted, isOnNode } from './records.ts';
 import { siteOf } from './whereabouts.ts';
 
+/** What the records say about the mark that one node has reported. */
+interface Case {
+  readonly on: HomeWriter;
+  readonly nodeId: Id;
+  readonly told: NodeMark;
+  /** The record of the reporting node. */
+  readonly own: Copy | undefined;
+  /** The records of the same data, of any generation. */
+  readonly kin: readonly Copy[];
+  /** The record of another node that has this very mark. */
+  readonly former: Copy | undefined;
+  /** The record against which a mark without a `former` is ordered. */
+  readonly newest: Copy | undefined;
+}
+
+interface Row {
+  readonly scenario: string;
+  readonly when: (facts: Case) => boolean;
+  /** Absent: the records stay as they are. */
+  readonly change?: (facts: Case) => void;
+}
+
+/** The first row that matches decides. */
+const ROWS: readonly Row[] = [
+  {
+    scenario: 'The record of this node has the mark. compare_marks.ts judges the rest',
+    when: ({ own, told }) => own !== undefined && hasMark(own, told.mark),
+  },
+  {
+    scenario: 'A task that never started has left a mark. The next task has a later one, and replaces it',
+    when: ({ own, told }) => isEarlierMark(told.mark, own?.nextMark),
+  },
+  {
+    scenario: 'A disk has returned, and hides the data that began on this home while the disk was away',
+    when: ({ own, former }) =>
+      own?.state === 'home' && (former !== undefined || own.restoredAt === undefined),
+  },
+
+  // Two nodes have one mark.
+  {
+    scenario: 'The node is a clone, or a host that came back from a snapshot. The home has counted on since',
+    when: ({ on, former, told }) => former !== undefined && isBehind(on.tx, told),
+    change: noteOlder,
+  },
+  {
+    scenario: 'The node was told that its copy is no home. A restored state lacks that record',
+    when: ({ former, told }) => former?.state === 'home' && told.state === 'left',
+    change: noteOlder,
+  },
+  {
+    scenario: 'The other node is up. It is ordered to count on, and this node is a clone if it does',
+    when: ({ on, former }) => former !== undefined && !isNodeAway(on.tx, former.nodeId),
+  },
+  {
+    scenario:
+      'The volume was deleted after the backup of the state. Its home stays lost, so a restore brings it',
+    when: ({ former, told }) => former?.restoredAt !== undefined && told.state === 'removed',
+  },
+  {
+    scenario: 'The node shows no counter, as a clone does whose copy is deleted or not mounted',
+    when: (facts) => facts.former !== undefined && lacksProof(facts, facts.former),
+  },
+  {
+    scenario: 'The other node is away, and this one has its last counter. The host has joined again',
+    when: ({ former }) => former !== undefined,
+    change: followHost,
+  },
+
+  // No record has the mark.
+  {
+    scenario: 'The records know nothing of this data, or only a plan that is not older',
+    when: ({ newest }) => newest === undefined,
+  },
+  {
+    scenario:
+      'The copy is left, deleted or out of sight. Only a restored state does not know why it has no record',
+    when: ({ newest, told }) => {
+      const mayBeNews = isOutOfSight(told) && newest?.restoredAt !== undefined;
+      return told.state !== 'current' && !mayBeNews;
+    },
+  },
+  {
+    scenario: 'The data has moved on since the backup from which this state was restored',
+    when: ({ newest, told }) => newest !== undefined && told.mark.generation >= generationOf(newest),
+    change: takeNewer,
+  },
+  {
+    scenario: 'The node has an earlier generation, as a host does that was away during a restore',
+    when: () => true,
+    change: noteOlder,
+  },
+];
+
 export function learnMark(on: HomeWriter, nodeId: Id, told: NodeMark): void {
-  const { tx } = on;
+  const facts = caseOf(on, nodeId, told);
+  ROWS.find(({ when }) => when(facts))?.change?.(facts);
+}
+
+function caseOf(on: HomeWriter, nodeId: Id, told: NodeMark): Case {
   const { name, mark } = told;
-  const own = copyOn(tx, name, nodeId);
-  // A task that never started may have left a mark. The next one has a later mark by now, and replaces it.
-  if (isSameMark(own?.mark, mark) || isSameMark(own?.nextMark, mark) || isEarlierMark(mark, own?.nextMark)) {
-    return;
-  }
-  const kin = copiesOf(tx, name).filter((copy) => copy.storage === 'local' && markOf(copy)?.id === mark.id);
-  const former = kin.find((copy) => isSameMark(copy.mark, mark) || isSameMark(copy.nextMark, mark));
-  if (former !== undefined) {
-    // A home that was removed after the backup of the state stays lost, so that a restore brings it.
-    const isLost = told.state === 'removed' && former.restoredAt !== undefined;
-    // While the other node is up, this one is a clone of its disk.
-    if (own?.state !== 'home' && !isLost && isNodeAway(tx, former.nodeId)) {
-      followHost(tx, nodeId, told, former, kin);
-      // The last report of the old entry would show each volume twice.
-      on.places.forget(former.nodeId);
-    }
-    return;
-  }
+  const local = copiesOf(on.tx, name).filter(({ storage }) => storage === 'local');
+  const kin = local.filter((copy) => markOf(copy)?.id === mark.id);
   const homes = kin.filter(({ state }) => state === 'home');
+  // A clone that was left has the mark of the home, so the home comes first.
+  const former = [...homes, ...kin].find((copy) => copy.nodeId !== nodeId && hasMark(copy, mark));
   // A restored state may know the data only as a plan.
   const others = kin.filter((copy) => copy.state === 'left' || isEarlierMark(copy.nextMark, mark));
-  const [newest] = (homes.length > 0 ? homes : others).sort((a, b) => generationOf(b) - generationOf(a));
-  // On a home's own node, another mark is of a disk that has returned and hides it. Only a restored record is outdated.
-  const isHidden = own?.state === 'home' && own.restoredAt === undefined;
-  // A restored state also believes a node that cannot see its copy now. Other states know why such a copy has no record.
-  const exists = told.state === 'current' || (isOutOfSight(told) && newest?.restoredAt !== undefined);
-  if (newest === undefined || !exists || isHidden) {
-    return;
+  const [newest] = (homes.length > 0 ? homes : others).toSorted((a, b) => generationOf(b) - generationOf(a));
+  return { on, nodeId, told, own: copyOn(on.tx, name, nodeId), kin, former, newest };
+}
+
+/** True if the mark counts, and the report cannot show that the node has the last counter. */
+function lacksProof({ on, told }: Case, former: Copy): boolean {
+  if (lastCount(on.tx, told.name, told.mark) === 0) {
+    return false;
   }
-  if (mark.generation >= generationOf(newest)) {
-    takeNewer(on, nodeId, told, newest, homes);
-  } else if (own === undefined) {
-    changeHome(tx, 'older-copy', name, {
-      ...siteOf(tx, nodeId),
-      state: 'left',
-      storage: 'local',
-      writers: [],
-      apart: [],
-      mark,
-    });
-  } else if (own.state === 'left') {
-    changeHome(tx, 'older-copy', name, { ...own, mark });
+  if (isOutOfSight(told)) {
+    // A node that was removed never returns, so it loses nothing. The counter is compared when the disk is mounted.
+    return on.tx.get('node', former.nodeId) !== undefined;
+  }
+  return told.state === 'removed' || told.count === undefined;
+}
+
+/** No task takes such a copy for the data, unless a person chooses it. */
+function noteOlder({ on: { tx }, nodeId, told: { name, mark }, own }: Case): void {
+  const fresh: Copy = { ...siteOf(tx, nodeId), state: 'left', storage: 'local', writers: [], apart: [] };
+  const copy = own ?? fresh;
+  if (copy.state === 'left') {
+    changeHome(tx, 'older-copy', name, { ...copy, mark });
   }
 }
 
 /** The host has a new node id. A home that ended with `node rm` returns, unless the data has begun anew since. */
-function followHost(
-  tx: WriteTransaction,
-  nodeId: Id,
-  { name, state }: NodeMark,
-  former: Copy,
-  kin: readonly Copy[],
-): void {
-  const isLast = kin.every((copy) => copy === former || generationOf(copy) < generationOf(former));
+function followHost({ on, nodeId, told, former, kin }: Case): void {
+  assert(former !== undefined, 'only a record can follow its host');
+  const { tx, places } = on;
+  const { name, mark, state } = told;
+  const isOlder = (copy: Copy) =>
+    generationOf(copy) < generationOf(former) || (copy.state === 'left' && isSameMark(markOf(copy), mark));
+  const isLast = kin.every((copy) => copy === former || isOlder(copy));
   // The task of a first plan has marked the data, so it may have written too.
   const isFirstPlan = former.state === 'planned' && kin.length === 1;
   const returns =
@@ -89,19 +179,17 @@ function followHost(
     ...siteOf(tx, nodeId),
     ...(returns && { state: 'home' }),
   });
+  carryCount(tx, nodeId, { name, mark, count: lastCount(tx, name, mark) });
   changeHome(tx, 'host-returned', name, noRecord(former.nodeId));
+  // The last report of the old entry would show each volume twice.
+  places.forget(former.nodeId);
 }
 
 /** A home that has taken writes of its own stays a home. The task then waits until a person chooses. */
-function takeNewer(
-  on: HomeWriter,
-  nodeId: Id,
-  { name, mark }: NodeMark,
-  newest: Copy,
-  homes: readonly Copy[],
-): void {
+function takeNewer({ on, nodeId, told: { name, mark }, kin, newest }: Case): void {
+  assert(newest !== undefined, 'a copy is newer only than a record');
   const { tx } = on;
-  for (const home of homes.filter((one) => one.nodeId !== nodeId)) {
+  for (const home of kin.filter((one) => one.state === 'home' && one.nodeId !== nodeId)) {
     stopUsers(tx, [name], home.nodeId);
     if (isOutdated(on, name, home)) {
       changeHome(tx, 'newer-copy', name, leftBehind(home));
@@ -120,6 +208,10 @@ function isOutdated({ tx, places }: HomeWriter, name: string, home: Copy): boole
     tx.get('node', nodeId) === undefined ||
     (told?.state === 'left' && isSameMark(told.mark, markOf(home)))
   );
+}
+
+function hasMark(copy: Copy, mark: DataMark): boolean {
+  return isSameMark(copy.mark, mark) || isSameMark(copy.nextMark, mark);
 }
 
 function isOutOfSight({ state }: NodeMark): boolean {

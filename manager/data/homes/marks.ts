@@ -13,6 +13,7 @@ import { type Copy, isFolder, MAX_LINEAGE, markOf } from '../../../shared/model/
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
+import { isBehind } from './counts.ts';
 import { copiesOf, copyOn, usersOn, writerOf } from './records.ts';
 
 /** Hexadecimal digits. */
@@ -88,7 +89,10 @@ export function withNextMark({ tx, places }: HomeWriter, name: string, copy: Cop
   const nextMark = issueMark({ tx, places }, name, copy.nodeId, earlier);
   const isThere = !isFolder(name) && places.get(copy.nodeId, name) !== undefined;
   const hasFiles = isThere && (told?.state === 'current' || told?.state === 'left');
-  return hasFiles ? { ...continued(copy, told.mark, nextMark), nextMark } : { ...copy, nextMark };
+  // An older copy lacks rows of its generation, so it does not continue that.
+  return hasFiles && !isBehind(tx, told)
+    ? { ...continued(copy, told.mark, nextMark), nextMark }
+    : { ...copy, nextMark };
 }
 
 /** The generation begins on files that have a mark. So the backups of that mark are those of this data, and no others. */

@@ -204,8 +204,10 @@ function withoutHome(
   }
   const isOnlyNode =
     isMoving && [...view.all('node')].filter(({ id }) => isAllowed(siteOf(view, id))).length === 1;
+  // Data of release 1.1.0 has no mark, so only the name of its host can tell.
+  const unmarked = left.filter(({ nodeId }) => copyOn(view, name, nodeId)?.mark === undefined);
   const hasJoinedAgain = ({ hostname }: Site) =>
-    left.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
+    unmarked.some((copy) => copy.hostname === hostname && view.get('node', copy.nodeId) === undefined);
   const copies = [...left.filter(isAllowed), ...found];
   // A host that has joined again has left its old entry behind, and no constraint on its name tells the two apart.
   const isDown = ({ nodeId }: Site) => view.get('node', nodeId)?.status.state === 'down';

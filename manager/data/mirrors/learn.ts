@@ -2,9 +2,11 @@
 // older state is restored, or the hosts form a new cluster.
 import type { Id } from '../../../shared/model/meta.ts';
 import { MAX_MIRRORS, type Mirror } from '../../../shared/model/volumes/mirror.ts';
+import { markOf } from '../../../shared/model/volumes/volume.ts';
 import type { DiskReport } from '../../../shared/protocol/mirrors.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
 import type { HomeWriter } from '../homes/marks.ts';
+import { copyOn } from '../homes/records.ts';
 import { siteOf } from '../homes/whereabouts.ts';
 import { doubted, endsOf, inNextEpoch } from '../homes/mirror_records.ts';
 
@@ -67,12 +69,30 @@ export function learned(on: HomeWriter, record: Mirror): Mirror | undefined {
 
 function withStranger({ tx, places }: HomeWriter, record: Mirror, { nodeId, report }: Holder): Mirror {
   const site = siteOf(tx, nodeId);
+  const asFormer = { ...record, former: [...record.former, { ...site, keepsFiles: report.role === 'home' }] };
   const before = endsOf(record).find((end) => end.nodeId === report.selfId);
+  if (before === record.home && record.held.length > 0) {
+    // The marks of the volumes decide whether this is the home's host or an older copy of it. See learn_marks.ts.
+    const states = record.held.map(({ name, origin }) => {
+      const copy = copyOn(tx, name, nodeId);
+      return copy !== undefined && markOf(copy)?.origin === origin ? copy.state : undefined;
+    });
+    if (states.includes('home')) {
+      return { ...record, home: site };
+    }
+    if (states.includes('left')) {
+      return asFormer;
+    }
+    if (record.held.some(({ name }) => copyOn(tx, name, before.nodeId)?.mark !== undefined)) {
+      return record;
+    }
+  }
+  // The second node of a mirror has no volumes, and so no marks.
   // A host may join again before its old entry counts as down. It is a clone only if that entry answers later than it does.
   const isClone =
     before !== undefined && places.mirrors.silentMs(before.nodeId) < places.mirrors.silentMs(nodeId);
   if (before === undefined || isClone) {
-    return { ...record, former: [...record.former, { ...site, keepsFiles: report.role === 'home' }] };
+    return asFormer;
   }
   if (!isNodeAway(tx, before.nodeId)) {
     return record;

@@ -33,7 +33,7 @@ const MAX_ADDRESS_LENGTH = 255;
 const MAX_HELD_VIEW_LENGTH = 255;
 /** Letters of a mark's id and origin together. Today they have 48. */
 const MAX_MARK_LENGTH = 128;
-/** The leader must be able to count on from a reported generation. */
+/** The leader must be able to count on from a reported generation or counter. */
 const MAX_GENERATION = 2 ** 48;
 
 /** An agent must register within this time after it opened the stream, ms. */
@@ -135,7 +135,7 @@ export function checkMarks(marks: readonly NodeMark[] = []): void {
     name.length > MAX_VOLUME_NAME || mark.id.length + mark.origin.length > MAX_MARK_LENGTH;
   if (
     marks.length > MAX_TOLD_MARKS ||
-    marks.some((one) => isLong(one) || one.mark.generation > MAX_GENERATION)
+    marks.some((one) => isLong(one) || Math.max(one.mark.generation, one.count ?? 0) > MAX_GENERATION)
   ) {
     throw badMessage(`a node tells of ${MAX_TOLD_MARKS} marks at most, each with a name and an id`);
   }

@@ -38,6 +38,8 @@ export interface AgentAbilities {
 export class Session {
   /** The IP address from which the session comes. */
   peerAddress = '';
+  /** Tells a host from its clone. See twins.ts. */
+  host = '';
   readonly id: Id;
   readonly nodeId: Id;
   /** The agent follows revisions of views. */

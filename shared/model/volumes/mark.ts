@@ -13,6 +13,15 @@ export interface DataMark {
   readonly origin: string;
 }
 
+/**
+ * Tells apart the disks that have one mark, such as a home and its snapshot. Only the home raises the counter. Its disk has
+ * each number first, and the store gets it from the node's report.
+ */
+export interface MarkCount {
+  readonly mark: DataMark;
+  readonly count: number;
+}
+
 /** What a task must find on its node before it starts. */
 export interface ExpectedData {
   /** Of a volume, or the path of a folder. */
@@ -39,13 +48,20 @@ export interface NodeMark {
    * `other`: the folder of an earlier generation hides it.
    */
   readonly state: 'current' | 'left' | 'removed' | 'missing' | 'other';
+  /** See `MarkCount`. 0 if the disk has none, or is missing. Nodes before 1.3.0 report none. */
+  readonly count?: number;
 }
 
-/** From the leader to a node. `stamp` marks the data that the node has. `leave` concerns only data with this very mark. */
+/**
+ * From the leader to a node. `stamp` marks the data that the node has. The others concern only data with this very mark.
+ * `expect`: a disk with a lower counter is an older copy. `raise`: the same, and a disk with this very counter counts on.
+ */
 export interface MarkOrder {
-  readonly action: 'stamp' | 'leave';
+  readonly action: 'stamp' | 'leave' | 'expect' | 'raise';
   readonly name: string;
   readonly mark: DataMark;
+  /** The counter in the store, for `expect` and `raise`. */
+  readonly count?: number;
   /** With `stamp`: a person has chosen the files of this name, whatever mark they have. Files that were set aside get `name` back. */
   readonly chosen?: string;
 }
@@ -62,4 +78,9 @@ export function isSameMark(one: DataMark | undefined, other: DataMark | undefine
 /** True if both are marks of the same data, and the first is of an earlier generation. */
 export function isEarlierMark(one: DataMark | undefined, other: DataMark | undefined): boolean {
   return one !== undefined && one.id === other?.id && one.generation < other.generation;
+}
+
+/** Each generation counts from 0. */
+export function countOf(counted: MarkCount | undefined, mark: DataMark | undefined): number {
+  return counted !== undefined && isSameMark(counted.mark, mark) ? counted.count : 0;
 }

@@ -4,7 +4,7 @@ import type { Storage } from './storage.ts';
 import { isTerminal, type Task } from '../task.ts';
 import type { DataMove } from './data_move.ts';
 import type { BackupOutcome } from './backup.ts';
-import type { DataMark, DataTrouble } from './mark.ts';
+import type { DataMark, DataTrouble, MarkCount } from './mark.ts';
 
 /** Of a volume in a spec, a service or the cluster. `false`: replicas may start without their data. */
 export const WAIT_LABEL = 'skein.wait-for-data';
@@ -25,6 +25,12 @@ export interface Volume {
   readonly copy?: Copy;
   /** The record of a move has this instead of a copy. */
   readonly move?: DataMove;
+  /** One record for each node has this instead of a copy, and no name. So one change stores all counters of the node. */
+  readonly counts?: readonly CopyCount[];
+}
+
+export interface CopyCount extends MarkCount {
+  readonly name: string;
 }
 
 export interface Copy {

@@ -52,6 +52,7 @@ import type { ConfigSpec as _skein_v1_ConfigSpec, ConfigSpec__Output as _skein_v
 import type { ContainerSpec as _skein_v1_ContainerSpec, ContainerSpec__Output as _skein_v1_ContainerSpec__Output } from './skein/v1/ContainerSpec.ts';
 import type { ContainerStatus as _skein_v1_ContainerStatus, ContainerStatus__Output as _skein_v1_ContainerStatus__Output } from './skein/v1/ContainerStatus.ts';
 import type { ControlClient as _skein_v1_ControlClient, ControlDefinition as _skein_v1_ControlDefinition } from './skein/v1/Control.ts';
+import type { CopyCount as _skein_v1_CopyCount, CopyCount__Output as _skein_v1_CopyCount__Output } from './skein/v1/CopyCount.ts';
 import type { CreateConfigRequest as _skein_v1_CreateConfigRequest, CreateConfigRequest__Output as _skein_v1_CreateConfigRequest__Output } from './skein/v1/CreateConfigRequest.ts';
 import type { CreateNetworkRequest as _skein_v1_CreateNetworkRequest, CreateNetworkRequest__Output as _skein_v1_CreateNetworkRequest__Output } from './skein/v1/CreateNetworkRequest.ts';
 import type { CreateSecretRequest as _skein_v1_CreateSecretRequest, CreateSecretRequest__Output as _skein_v1_CreateSecretRequest__Output } from './skein/v1/CreateSecretRequest.ts';
@@ -155,6 +156,7 @@ import type { NodeForecast as _skein_v1_NodeForecast, NodeForecast__Output as _s
 import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from './skein/v1/NodeProxy.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
+import type { NodeTwins as _skein_v1_NodeTwins, NodeTwins__Output as _skein_v1_NodeTwins__Output } from './skein/v1/NodeTwins.ts';
 import type { NodeVerdict as _skein_v1_NodeVerdict, NodeVerdict__Output as _skein_v1_NodeVerdict__Output } from './skein/v1/NodeVerdict.ts';
 import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
 import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from './skein/v1/Operation.ts';
@@ -311,6 +313,7 @@ export interface ProtoGrpcType {
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
       Control: SubtypeConstructor<typeof grpc.Client, _skein_v1_ControlClient> & { service: _skein_v1_ControlDefinition }
+      CopyCount: MessageTypeDefinition<_skein_v1_CopyCount, _skein_v1_CopyCount__Output>
       CopyState: EnumTypeDefinition
       CreateConfigRequest: MessageTypeDefinition<_skein_v1_CreateConfigRequest, _skein_v1_CreateConfigRequest__Output>
       CreateNetworkRequest: MessageTypeDefinition<_skein_v1_CreateNetworkRequest, _skein_v1_CreateNetworkRequest__Output>
@@ -432,6 +435,7 @@ export interface ProtoGrpcType {
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
+      NodeTwins: MessageTypeDefinition<_skein_v1_NodeTwins, _skein_v1_NodeTwins__Output>
       NodeVerdict: MessageTypeDefinition<_skein_v1_NodeVerdict, _skein_v1_NodeVerdict__Output>
       ObstacleKind: EnumTypeDefinition
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>

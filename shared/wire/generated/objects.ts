@@ -41,6 +41,7 @@ import type { ConfigReference as _skein_v1_ConfigReference, ConfigReference__Out
 import type { ConfigSpec as _skein_v1_ConfigSpec, ConfigSpec__Output as _skein_v1_ConfigSpec__Output } from './skein/v1/ConfigSpec.ts';
 import type { ContainerSpec as _skein_v1_ContainerSpec, ContainerSpec__Output as _skein_v1_ContainerSpec__Output } from './skein/v1/ContainerSpec.ts';
 import type { ContainerStatus as _skein_v1_ContainerStatus, ContainerStatus__Output as _skein_v1_ContainerStatus__Output } from './skein/v1/ContainerStatus.ts';
+import type { CopyCount as _skein_v1_CopyCount, CopyCount__Output as _skein_v1_CopyCount__Output } from './skein/v1/CopyCount.ts';
 import type { DataMark as _skein_v1_DataMark, DataMark__Output as _skein_v1_DataMark__Output } from './skein/v1/DataMark.ts';
 import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from './skein/v1/DataMove.ts';
 import type { DataVersion as _skein_v1_DataVersion, DataVersion__Output as _skein_v1_DataVersion__Output } from './skein/v1/DataVersion.ts';
@@ -97,6 +98,7 @@ import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output
 import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from './skein/v1/NodeProxy.ts';
 import type { NodeSpec as _skein_v1_NodeSpec, NodeSpec__Output as _skein_v1_NodeSpec__Output } from './skein/v1/NodeSpec.ts';
 import type { NodeStatus as _skein_v1_NodeStatus, NodeStatus__Output as _skein_v1_NodeStatus__Output } from './skein/v1/NodeStatus.ts';
+import type { NodeTwins as _skein_v1_NodeTwins, NodeTwins__Output as _skein_v1_NodeTwins__Output } from './skein/v1/NodeTwins.ts';
 import type { OpenOrder as _skein_v1_OpenOrder, OpenOrder__Output as _skein_v1_OpenOrder__Output } from './skein/v1/OpenOrder.ts';
 import type { Operation as _skein_v1_Operation, Operation__Output as _skein_v1_Operation__Output } from './skein/v1/Operation.ts';
 import type { OrchestrationConfig as _skein_v1_OrchestrationConfig, OrchestrationConfig__Output as _skein_v1_OrchestrationConfig__Output } from './skein/v1/OrchestrationConfig.ts';
@@ -212,6 +214,7 @@ export interface ProtoGrpcType {
       ConfigSpec: MessageTypeDefinition<_skein_v1_ConfigSpec, _skein_v1_ConfigSpec__Output>
       ContainerSpec: MessageTypeDefinition<_skein_v1_ContainerSpec, _skein_v1_ContainerSpec__Output>
       ContainerStatus: MessageTypeDefinition<_skein_v1_ContainerStatus, _skein_v1_ContainerStatus__Output>
+      CopyCount: MessageTypeDefinition<_skein_v1_CopyCount, _skein_v1_CopyCount__Output>
       CopyState: EnumTypeDefinition
       DataAcceptance: EnumTypeDefinition
       DataMark: MessageTypeDefinition<_skein_v1_DataMark, _skein_v1_DataMark__Output>
@@ -282,6 +285,7 @@ export interface ProtoGrpcType {
       NodeSpec: MessageTypeDefinition<_skein_v1_NodeSpec, _skein_v1_NodeSpec__Output>
       NodeState: EnumTypeDefinition
       NodeStatus: MessageTypeDefinition<_skein_v1_NodeStatus, _skein_v1_NodeStatus__Output>
+      NodeTwins: MessageTypeDefinition<_skein_v1_NodeTwins, _skein_v1_NodeTwins__Output>
       OpenOrder: MessageTypeDefinition<_skein_v1_OpenOrder, _skein_v1_OpenOrder__Output>
       Operation: MessageTypeDefinition<_skein_v1_Operation, _skein_v1_Operation__Output>
       OperationState: EnumTypeDefinition

@@ -1,6 +1,8 @@
 // Codecs of the marks of data: in records, in tasks, and between a node and the leader.
 import type { DataMark, DataTrouble, ExpectedData, MarkOrder, NodeMark } from '../../model/volumes/mark.ts';
+import type { CopyCount } from '../../model/volumes/volume.ts';
 import { enumCodec, integer, nonEmpty, required } from '../fields.ts';
+import type { CopyCount__Output } from '../generated/skein/v1/CopyCount.ts';
 import type { DataAcceptance__Output } from '../generated/skein/v1/DataAcceptance.ts';
 import type { DataMark__Output } from '../generated/skein/v1/DataMark.ts';
 import type { DataTrouble__Output } from '../generated/skein/v1/DataTrouble.ts';
@@ -38,6 +40,8 @@ const markAction = enumCodec<MarkAction__Output, MarkOrder['action']>()({
   MARK_ACTION_UNSPECIFIED: undefined,
   MARK_ACTION_STAMP: 'stamp',
   MARK_ACTION_LEAVE: 'leave',
+  MARK_ACTION_EXPECT: 'expect',
+  MARK_ACTION_RAISE: 'raise',
 });
 
 export function decodeMark(wire: DataMark__Output): DataMark {
@@ -45,6 +49,14 @@ export function decodeMark(wire: DataMark__Output): DataMark {
     id: nonEmpty(wire.id, 'DataMark.id'),
     generation: integer(wire.generation, 'DataMark.generation'),
     origin: wire.origin,
+  };
+}
+
+export function decodeCopyCount(wire: CopyCount__Output): CopyCount {
+  return {
+    name: nonEmpty(wire.name, 'CopyCount.name'),
+    mark: decodeMark(required(wire.mark, 'CopyCount.mark')),
+    count: integer(wire.count, 'CopyCount.count'),
   };
 }
 
@@ -66,8 +78,8 @@ export function decodeExpected(wire: ExpectedData__Output): ExpectedData {
   };
 }
 
-export function encodeNodeMark({ name, mark, state }: NodeMark): Encoded<NodeMark__Output> {
-  return { name, mark, state: markState.encode(state) };
+export function encodeNodeMark({ name, mark, state, count }: NodeMark): Encoded<NodeMark__Output> {
+  return { name, mark, state: markState.encode(state), count };
 }
 
 export function decodeNodeMark(wire: NodeMark__Output): NodeMark {
@@ -75,11 +87,18 @@ export function decodeNodeMark(wire: NodeMark__Output): NodeMark {
     name: nonEmpty(wire.name, 'NodeMark.name'),
     mark: decodeMark(required(wire.mark, 'NodeMark.mark')),
     state: markState.decode(wire.state, 'NodeMark.state'),
+    ...(wire.count !== undefined && { count: integer(wire.count, 'NodeMark.count') }),
   };
 }
 
-export function encodeMarkOrder({ action, name, mark, chosen }: MarkOrder): Encoded<MarkOrder__Output> {
-  return { action: markAction.encode(action), name, mark, chosen };
+export function encodeMarkOrder({
+  action,
+  name,
+  mark,
+  count,
+  chosen,
+}: MarkOrder): Encoded<MarkOrder__Output> {
+  return { action: markAction.encode(action), name, mark, count, chosen };
 }
 
 export function decodeMarkOrder(wire: MarkOrder__Output): MarkOrder {
@@ -87,6 +106,7 @@ export function decodeMarkOrder(wire: MarkOrder__Output): MarkOrder {
     action: markAction.decode(wire.action, 'MarkOrder.action'),
     name: nonEmpty(wire.name, 'MarkOrder.name'),
     mark: decodeMark(required(wire.mark, 'MarkOrder.mark')),
+    ...(wire.count !== undefined && { count: integer(wire.count, 'MarkOrder.count') }),
     ...(wire.chosen !== undefined && { chosen: wire.chosen }),
   };
 }

@@ -219,6 +219,7 @@ export function encodeNode(node: Node): Encoded<Node__Output> {
     managerStatus: node.managerStatus && encodeManagerStatus(node.managerStatus),
     drainDeadlineUs: node.drainDeadline === undefined ? undefined : encodeTime(node.drainDeadline),
     proxy: node.proxy && encodeNodeProxy(node.proxy),
+    twins: node.twins && { hosts: node.twins.hosts, seenAtUs: encodeTime(node.twins.seenAt) },
     overlayIndex: node.overlayIndex,
     vtepAddress: node.vtepAddress,
     certificate: encodeCertificate(node.certificate),
@@ -252,6 +253,9 @@ export function decodeNode(wire: Node__Output): Node {
   }
   if (wire.proxy) {
     node.proxy = decodeNodeProxy(wire.proxy);
+  }
+  if (wire.twins) {
+    node.twins = { hosts: wire.twins.hosts, seenAt: decodeTime(wire.twins.seenAtUs, 'NodeTwins.seen_at') };
   }
   if (wire.encryption) {
     node.encryption = decodeNodeEncryption(wire.encryption);

@@ -11,7 +11,7 @@ import type { VolumeSpec__Output } from '../generated/skein/v1/VolumeSpec.ts';
 import { decodeAnnotations, decodeMeta, encodeAnnotations, encodeMeta } from './meta.ts';
 import type { Encoded } from '../schema.ts';
 import { decodeDataMove, encodeDataMove } from './data_move.ts';
-import { decodeMark, troubleCodec } from './mark.ts';
+import { decodeCopyCount, decodeMark, troubleCodec } from './mark.ts';
 import { decodeOutcome, encodeOutcome } from './backup.ts';
 
 export const storageCodec = enumCodec<Storage__Output, Storage>()({
@@ -101,6 +101,7 @@ export function encodeVolume(volume: Volume): Encoded<Volume__Output> {
     spec: { annotations: encodeAnnotations(volume.spec), driver: volume.spec.driver },
     copy: volume.copy && encodeCopy(volume.copy),
     move: volume.move && encodeDataMove(volume.move),
+    counts: volume.counts ?? [],
   };
 }
 
@@ -115,5 +116,6 @@ export function decodeVolume(wire: Volume__Output): Volume {
     spec: decodeVolumeSpec(required(wire.spec, 'Volume.spec')),
     ...(wire.copy && { copy: decodeCopy(wire.copy) }),
     ...(wire.move && { move: decodeDataMove(wire.move) }),
+    ...(wire.counts.length > 0 && { counts: wire.counts.map(decodeCopyCount) }),
   };
 }

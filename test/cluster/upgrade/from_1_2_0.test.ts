@@ -1,6 +1,6 @@
 // A cluster of 1.2.0 is upgraded node by node. Old and new managers work together, whichever leads, and no container restarts.
 // What 1.2.0 has stored still works afterwards. Each test continues from the one before.
-import { mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { AuditList } from '../../../shared/api/audit.ts';
@@ -9,7 +9,7 @@ import { webServer } from '../../support/alert_servers.ts';
 import { WEB_IMAGE } from '../support/cluster.ts';
 import { lookAtContainer } from '../support/containers.ts';
 import { eventually } from '../support/eventually.ts';
-import { type Host, logOf, machineAddress, stateOf } from '../support/lab.ts';
+import { type Host, lab, logOf, machineAddress, stateOf } from '../support/lab.ts';
 import { proveNetworks } from '../support/network_truth.ts';
 import { scaled, service } from '../support/services.ts';
 import { hasCommit } from './build.ts';
@@ -22,6 +22,8 @@ const VOLUME = join(stateOf(WORKER), 'volumes/rows');
 const LIST_OPERATIONS = 'operation ls --format {{.ID}},{{.Kind}},{{.State}},{{.Subject}}';
 
 const markOfVolume = () => JSON.parse(readFileSync(join(VOLUME, 'volume.json'), 'utf8')).note?.mark;
+const COUNTER = join(VOLUME, 'count.json');
+const countOfVolume = () => (existsSync(COUNTER) ? JSON.parse(readFileSync(COUNTER, 'utf8')).count : 0);
 
 /** Always on h1, because each host has imported the image by itself, and a release names one of them. */
 function deploy(command: typeof skein, V: string) {
@@ -39,7 +41,10 @@ function deploy(command: typeof skein, V: string) {
 }
 
 describe.runIf(hasCommit(RELEASE))('an upgrade from 1.2.0', { timeout: UPGRADE_LIMIT_MS }, () => {
-  const { cluster, upgrade, loseLeadership, oldSkein } = useRelease(RELEASE, { managers: 3, workers: 1 });
+  const { cluster, upgrade, loseLeadership, startOld, oldSkein } = useRelease(RELEASE, {
+    managers: 3,
+    workers: 1,
+  });
   let webhook: Awaited<ReturnType<typeof webServer>>;
   let before: Awaited<ReturnType<typeof readState>>;
 
@@ -126,6 +131,7 @@ describe.runIf(hasCommit(RELEASE))('an upgrade from 1.2.0', { timeout: UPGRADE_L
     await upgrade(old);
     await upgrade(WORKER);
     await expectServes(old, 'all-new');
+    await eventually('the mark counts', 20_000, () => countOfVolume() > 0);
     expect(await processes()).toEqual(before.processes);
     for (const host of cluster.managers) {
       // A manager ends when it cannot apply an entry.
@@ -185,6 +191,29 @@ describe.runIf(hasCommit(RELEASE))('an upgrade from 1.2.0', { timeout: UPGRADE_L
     renameSync(away, VOLUME);
     await cluster.whole('db', 1, 20_000);
     await skein('h1', 'exec db.1 test -e /data/row');
+  });
+
+  it('a worker that goes back to 1.2.0 runs its database, and keeps the counter for the next upgrade', async () => {
+    const count = countOfVolume();
+    await lab.stop(WORKER);
+    await startOld(WORKER);
+    await skein('h1', 'service update --force --update-monitor 100ms db');
+    await skein('h1', 'exec db.1 test -e /data/row');
+    const running = await processes();
+    await upgrade(WORKER);
+    expect([await processes(), countOfVolume() >= count]).toEqual([running, true]);
+  });
+
+  it('the leader has the counter, so the task waits on a disk with a lower one', async () => {
+    await lab.stop(WORKER);
+    const sound = readFileSync(COUNTER, 'utf8');
+    writeFileSync(COUNTER, JSON.stringify({ ...JSON.parse(sound), count: 0 }));
+    await lab.start(WORKER);
+    await expect
+      .poll(async () => (await skein('h1', 'service ps --no-trunc db')).stdout, { timeout: 60_000 })
+      .toContain('is an older copy');
+    writeFileSync(COUNTER, sound);
+    await cluster.whole('db', 1, 20_000);
   });
 
   it('the kernels match the store', () => proveNetworks(cluster.hosts, 'h1'));

@@ -1,5 +1,6 @@
 // Simulates the disk that holds a machine's volumes and bound folders. It outlives processes, power losses and the
 // machine's membership. A boot may leave it unmounted.
+import type { MarkCount } from '../../../shared/model/volumes/mark.ts';
 import type { DataNote } from '../../../worker/volume/marks/api.ts';
 
 /** The content of one volume or folder. A container keeps the one that it was started on. */
@@ -12,6 +13,8 @@ export interface Files {
   note?: DataNote;
   isWritten?: true;
   arrivedBy?: string;
+  /** Beside that record. */
+  count?: MarkCount;
   /** The id of the mirrored disk that has its rows. They show only while it is bound. */
   mirror?: string;
   isBound?: true;
@@ -20,6 +23,7 @@ export interface Files {
 export class DataDisk {
   /** The node's own notes. They are on the system's disk. */
   readonly noteFile = new Map<string, DataNote>();
+  readonly folderCounts = new Map<string, MarkCount>();
   readonly arrivals = new Map<string, string>();
   readonly mounted = new Map<string, Files>();
   /** What is written to the bare mount point while the disk is missing. The disk hides it again. */
@@ -29,6 +33,11 @@ export class DataDisk {
 
   get visible(): Map<string, Files> {
     return this.isMissing ? this.bare : this.mounted;
+  }
+
+  /** As a snapshot or a clone has it. Files keep their inodes. */
+  copy(): DataDisk {
+    return Object.assign(new DataDisk(), structuredClone({ ...this }));
   }
 
   /** Also if they are hidden, or their disk is missing. */

@@ -1,4 +1,5 @@
 // Keeps the notes of `DataMarks` on a simulated machine, in the same places as `DiskMarkStorage`.
+import type { MarkCount } from '../../../shared/model/volumes/mark.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import {
   type DataNote,
@@ -41,6 +42,18 @@ export class SimMarkStorage implements MarkStorage {
       files.note = note;
     }
     this.disk.noteFile.set(name, note);
+  }
+
+  async readCount(name: string): Promise<MarkCount | undefined> {
+    return isFolder(name) ? this.disk.folderCounts.get(name) : this.disk.visible.get(name)?.count;
+  }
+
+  async writeCount(name: string, counted: MarkCount): Promise<void> {
+    if (isFolder(name)) {
+      this.disk.folderCounts.set(name, counted);
+    } else {
+      this.disk.open(name).count = counted;
+    }
   }
 
   async writeArrival(name: string, place: string | undefined): Promise<void> {

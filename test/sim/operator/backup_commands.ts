@@ -268,6 +268,8 @@ export class BackupCommands {
         throw backupFailed('it is not the data that was last written');
       }
     }
+    const marked = order.data.map(({ expected }) => expected).filter((one) => one !== undefined);
+    const counts = await volumes.marks.count(marked);
     const rows = new Map<string, readonly number[]>();
     for (const name of order.names) {
       const files = machine.data.visible.get(name);
@@ -278,7 +280,7 @@ export class BackupCommands {
     }
     const key = `part${this.orders}`;
     const paths = new Map(order.names.map((name) => [name, name]));
-    this.repository.save(partTags(order.series, { ...partOf(order), key, paths }), rows);
+    this.repository.save(partTags(order.series, { ...partOf(order), key, paths, counts }), rows);
     return { key, pausedMs: 0 };
   }
 

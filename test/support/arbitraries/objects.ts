@@ -57,7 +57,7 @@ import { mirror, mirrorWork } from './mirrors.ts';
 import type { Operation } from '../../../shared/model/operation.ts';
 import type { DataMove, MoveWork } from '../../../shared/model/volumes/data_move.ts';
 import type { DataMark, ExpectedData } from '../../../shared/model/volumes/mark.ts';
-import type { Copy, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
+import type { Copy, CopyCount, Volume, Writer } from '../../../shared/model/volumes/volume.ts';
 import { backupDetails, restoreDetails } from './backup_work.ts';
 import {
   attachmentConfig,
@@ -436,6 +436,7 @@ export const node: Arbitrary<Node> = record<Node>(
     meta,
     spec: nodeSpec,
     proxy: nodeProxy,
+    twins: record<NonNullable<Node['twins']>>({ hosts: texts, seenAt: time }),
     drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,
@@ -464,7 +465,16 @@ export const node: Arbitrary<Node> = record<Node>(
     }),
     encryption: nodeEncryption,
   },
-  ['description', 'managerStatus', 'drainDeadline', 'proxy', 'overlayIndex', 'vtepAddress', 'encryption'],
+  [
+    'description',
+    'managerStatus',
+    'drainDeadline',
+    'proxy',
+    'twins',
+    'overlayIndex',
+    'vtepAddress',
+    'encryption',
+  ],
 );
 
 export const subnet: Arbitrary<Subnet> = record<Subnet>({ subnet: text, gateway: text, range: text }, [
@@ -526,6 +536,7 @@ export const volume: Arbitrary<Volume> = record<Volume>(
     meta,
     spec: record<Volume['spec']>({ ...annotations, driver: text }),
     move: dataMove,
+    counts: fc.array(record<CopyCount>({ name: id, mark: dataMark, count }), { minLength: 1, maxLength: 2 }),
     copy: record<Copy>(
       {
         nodeId: id,
@@ -551,7 +562,7 @@ export const volume: Arbitrary<Volume> = record<Volume>(
       ['backup', 'mark', 'nextMark', 'chosen', 'lineage', 'trouble', 'restoredAt', 'beganAt', 'isDatabase'],
     ),
   },
-  ['copy', 'move'],
+  ['copy', 'move', 'counts'],
 );
 
 const acmeFailure = record<AcmeFailure>(

@@ -58,13 +58,24 @@ const nodeVolumes = list(
 
 const nodeMarks = list(
   fc.record(
-    { name: id, mark: dataMark, state: fc.constantFrom('current', 'left', 'removed', 'missing', 'other') },
-    plain,
+    {
+      name: id,
+      mark: dataMark,
+      state: fc.constantFrom('current', 'left', 'removed', 'missing', 'other'),
+      count: fc.nat(),
+    },
+    { ...plain, requiredKeys: ['name', 'mark', 'state'] },
   ),
 );
 const markOrders = list(
   fc.record(
-    { action: fc.constantFrom('stamp', 'leave'), name: id, mark: dataMark, chosen: id },
+    {
+      action: fc.constantFrom('stamp', 'leave', 'expect', 'raise'),
+      name: id,
+      mark: dataMark,
+      count: fc.nat(),
+      chosen: id,
+    },
     { ...plain, requiredKeys: ['action', 'name', 'mark'] },
   ),
 );

@@ -1,5 +1,5 @@
 // What a node notes about a volume or bound folder, and the storage of those notes.
-import type { DataMark } from '../../../shared/model/volumes/mark.ts';
+import type { DataMark, MarkCount } from '../../../shared/model/volumes/mark.ts';
 
 /** The place of a volume on a mirrored disk, while that is open. */
 export const MIRRORED_PLACE = 'mirror';
@@ -36,6 +36,10 @@ export interface MarkStorage {
   isEmpty(name: string): Promise<boolean>;
   /** Resolves when the note is on the disk. */
   write(name: string, note: DataNote): Promise<void>;
+  /** It must not touch a bound folder either. */
+  readCount(name: string): Promise<MarkCount | undefined>;
+  /** Resolves when the counter is on the disk. It is apart from the note, because release 1.2.0 would drop it there. */
+  writeCount(name: string, counted: MarkCount): Promise<void>;
   /** @param place undefined: forget it */
   writeArrival(name: string, place: string | undefined): Promise<void>;
   /** Gives files that were set aside their name back, if they exist. Files that have the name are set aside under this id. */

@@ -205,7 +205,7 @@ describe('a volume', () => {
     boot();
     expect([await marks.check(expected('data')), await states()]).toEqual(['older', ['data left']]);
     await start(expected('data', 'any', mark(3)));
-    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(3), state: 'current' }]);
+    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(3), state: 'current', count: 1 }]);
   });
 
   it('does not begin again with a mark that it has had, once it is missing or left', async () => {
@@ -226,7 +226,7 @@ describe('a volume', () => {
     expect(await states()).toEqual(['data removed']);
     await start(expected('data', 'any', mark(1, 'b')));
     unmount(join(root, 'volumes'));
-    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(1, 'b'), state: 'missing' }]);
+    expect(await marks.list()).toMatchObject([{ name: 'data', mark: mark(1, 'b'), state: 'missing' }]);
   });
 
   it('is not taken for the last one if a later generation began while its disk was away', async () => {
@@ -238,9 +238,9 @@ describe('a volume', () => {
     boot();
     expect(await marks.check(expected('data'))).toBe('other');
     expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('other');
-    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(2), state: 'other' }]);
+    expect(await marks.list()).toMatchObject([{ name: 'data', mark: mark(2), state: 'other' }]);
     await volumes.remove('data');
-    expect(await marks.list()).toEqual([{ name: 'data', mark: mark(2), state: 'missing' }]);
+    expect(await marks.list()).toMatchObject([{ name: 'data', mark: mark(2), state: 'missing' }]);
   });
 
   it('has no mark under another name, and no prune deletes either', async () => {
@@ -399,4 +399,82 @@ it('reads a note that it wrote, and nothing else as one', () => {
     }),
     { seed: 1 },
   );
+});
+
+describe.each(['volume', 'folder'])('the counter of a %s', (kind) => {
+  let name: string;
+  const counts = async () => (await marks.list()).map(({ count }) => count);
+  const order = (count: number) => [{ action: 'raise', name, mark: mark(), count } as const];
+
+  /** @returns a function that puts the host back to this moment */
+  function snapshot(): () => void {
+    const copy = `${root}.snapshot`;
+    cpSync(root, copy, { recursive: true });
+    return () => {
+      rmSync(root, { recursive: true });
+      renameSync(copy, root);
+      boot();
+    };
+  }
+
+  beforeEach(async () => {
+    name = kind === 'volume' ? 'data' : join(root, 'folder');
+    const path = kind === 'volume' ? (await create()).mountpoint : name;
+    mkdirSync(path, { recursive: true });
+    writeFileSync(join(path, 'rows'), '1');
+  });
+
+  it('rises with each start of a writer, each backup and once for each order, and outlives a boot', async () => {
+    await start(expected(name, 'any'));
+    await start(expected(name), 't2');
+    await marks.claim({ taskId: 'reader', data: [expected(name)], names: [], kept: [] });
+    expect(await marks.count([expected(name)])).toEqual(new Map([[name, 3]]));
+    await marks.raiseAll(order(3));
+    await marks.raiseAll(order(3));
+    boot();
+    expect(await counts()).toEqual([4]);
+  });
+
+  it('shows a snapshot, on which nothing starts or counts, not even a task from before', async () => {
+    await start(expected(name, 'any'));
+    const goBack = snapshot();
+    await start(expected(name), 't2');
+    goBack();
+    marks.expect(order(2));
+    for (const accepts of ['any', 'unmarked', 'marked'] as const) {
+      await expect(start(expected(name, accepts))).rejects.toThrow('is an older copy on this node');
+    }
+    await marks.raiseAll(order(1));
+    expect([await marks.count([expected(name)]), await counts()]).toEqual([new Map(), [1]]);
+    await start(expected(name, 'any', mark(2)));
+    expect(await marks.list()).toMatchObject([{ mark: mark(2), count: 1 }]);
+  });
+
+  it('keeps the first task from beginning again on a snapshot from before its start', async () => {
+    const goBack = snapshot();
+    await start(expected(name, 'any'));
+    goBack();
+    marks.expect(order(1));
+    expect(await marks.check(expected(name, 'any'))).toBe('older');
+  });
+
+  it('stops no start if it cannot be written', async () => {
+    await start(expected(name, 'any'));
+    const file = kind === 'volume' ? 'volumes/data/count.json' : 'data-counts.json';
+    mkdirSync(join(root, `${file}.next`));
+    await start(expected(name), 't2');
+    expect(await counts()).toEqual([1]);
+  });
+});
+
+it('a volume that was deleted before its second start begins anew, and counts on', async () => {
+  await create();
+  await start(expected('data', 'any'));
+  await volumes.remove('data');
+  await create();
+  await start(expected('data', 'any'), 't2');
+  expect([await marks.check(expected('data')), await marks.list()]).toMatchObject([
+    undefined,
+    [{ count: 3 }],
+  ]);
 });

@@ -1,5 +1,5 @@
 // The last guard of a task's data, behind all decisions of the managers: a task starts only on the data that it last wrote.
-// It also puts the marks on the data, and reports them. It knows no disk and no session.
+// It also puts the marks on the data, raises their counters, and reports both. It knows no disk and no session.
 import { Turns } from '../../../shared/async/turns.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
@@ -19,7 +19,15 @@ import {
 } from '../../../shared/model/volumes/mark.ts';
 import { MAX_VOLUME_NAME } from '../../../shared/model/volumes/node_volumes.ts';
 import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
-import { hasChangedPlace, isBesideArrival, nextNote, troubleOf, troubleText } from './judge.ts';
+import { Counters } from './counters.ts';
+import {
+  hasChangedPlace,
+  isBesideArrival,
+  nextNote,
+  troubleOf,
+  troubleOfCount,
+  troubleText,
+} from './judge.ts';
 import type { DataUser } from './kept.ts';
 
 /** A waiting task looks so often. Mounting a disk has no event that reaches every kind of folder. */
@@ -42,12 +50,14 @@ export class DataMarks implements Startable {
   private readonly troubles = new Map<string, DataTrouble>();
   /** The last mark that each name got. An order for it may be repeated late, when a restore has brought other files. */
   private readonly stamped = new Map<string, DataMark>();
-  private readonly listeners = new Set<() => void>();
+  private readonly listeners = new Set<(isUrgent: boolean) => void>();
+  private readonly counters: Counters;
   private timer: Timer | undefined;
   private isStopped = false;
 
   constructor(dependencies: DataMarksDependencies) {
     this.dependencies = dependencies;
+    this.counters = new Counters(dependencies.storage);
   }
 
   /** It does not wait for the first look at the data, because a disk may hang. */
@@ -101,8 +111,44 @@ export class DataMarks implements Startable {
         throw new SkeinError('unavailable', 'data-changed', troubleText(expected.name, trouble));
       }
     }
+    await this.count(user.data.filter(({ name }) => user.names.includes(name)));
     // A mark keeps its volume too.
     await this.keep(user.kept.filter((name) => !user.data.some((marked) => marked.name === name)));
+  }
+
+  /**
+   * For a start or a backup. From now on, each earlier copy of the disk is an older one.
+   * @returns the counters, by name. Data with trouble has none
+   */
+  async count(data: readonly ExpectedData[]): Promise<ReadonlyMap<string, number>> {
+    const counts = new Map<string, number>();
+    for (const { name, mark } of data) {
+      if (await this.raise(name, mark)) {
+        counts.set(name, this.counters.countOf(name, mark));
+      }
+    }
+    if (counts.size > 0) {
+      // Until the store has the new numbers, an earlier copy would still pass.
+      this.changed(true);
+    }
+    return counts;
+  }
+
+  /** Takes the counters that the store has. It reads no disk, so it is done before the next task comes. */
+  expect(orders: readonly MarkOrder[]): void {
+    for (const { name, mark, count } of orders) {
+      if (count !== undefined) {
+        this.counters.expect(name, { mark, count });
+      }
+    }
+  }
+
+  /** Obeys orders to `raise`. One report has all new numbers, so the leader commits once. */
+  async raiseAll(orders: readonly MarkOrder[]): Promise<void> {
+    for (const { name, mark, count } of orders) {
+      await this.raise(name, mark, count);
+    }
+    this.changed();
   }
 
   /** For a task that outlived the last skeind, which may have been an earlier release. */
@@ -138,7 +184,7 @@ export class DataMarks implements Startable {
         }
         // What a task writes now is the home, whatever it was before.
         await this.stamp({ name, mark, accepts: this.isInUse(name) ? 'any' : 'unmarked' });
-      } else {
+      } else if (action === 'leave') {
         await this.turns.run(name, async () => {
           const note = (await this.dependencies.storage.notes()).get(name);
           if (note !== undefined && isSameMark(note.mark, mark) && !note.isLeft) {
@@ -156,11 +202,20 @@ export class DataMarks implements Startable {
     const notes = [...(await this.dependencies.storage.notes())]
       .filter(([name]) => name.length <= MAX_VOLUME_NAME)
       .slice(0, MAX_TOLD_MARKS);
-    return notes.map(([name, note]) => ({ name, mark: note.mark, state: this.stateOf(name, note) }));
+    for (const [name, { mark }] of notes.filter(([, note]) => !note.isRemoved)) {
+      await this.counters.read(name, mark);
+    }
+    // Nothing is awaited from here on. So a later report never has a lower counter than an earlier one.
+    return notes.map(([name, note]) => ({
+      name,
+      mark: note.mark,
+      state: this.stateOf(name, note),
+      count: this.counters.countOf(name, note.mark),
+    }));
   }
 
   /** Returns a function that removes the listener. */
-  onChange(listener: () => void): () => void {
+  onChange(listener: (isUrgent: boolean) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
@@ -210,7 +265,8 @@ export class DataMarks implements Startable {
     const { name } = expected;
     const sight = await storage.look(name);
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
-    const trouble = troubleOf(expected, sight, isEmpty);
+    const isBehind = await this.counters.isBehind(expected);
+    const trouble = troubleOf(expected, sight, isEmpty) ?? (isBehind ? troubleOfCount(sight) : undefined);
     if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
       // A mirrored disk that is closed has lost nothing. The leader knows better than this node when it opens.
       const isClosed = sight.place === undefined && sight.note?.place === MIRRORED_PLACE;
@@ -225,6 +281,10 @@ export class DataMarks implements Startable {
       const { sight, trouble } = await this.judge(expected);
       const note = nextNote(sight, mark, sight.place ?? '');
       if (trouble === undefined && sight.place !== undefined && !same(sight.note, note)) {
+        if (sight.note?.isRemoved && isSameMark(sight.note.mark, mark)) {
+          // The counter was deleted with the volume, and the store may have it. The new volume goes on from there.
+          await this.counters.raise(name, mark);
+        }
         await this.write(name, note);
         this.stamped.set(name, mark);
         if (isBesideArrival(sight)) {
@@ -248,6 +308,28 @@ export class DataMarks implements Startable {
       await this.turns.run(name, () => storage.takeBack(chosen, name, mark.origin));
     }
     await this.stamp({ name, mark, accepts: 'any' });
+  }
+
+  /**
+   * It never fails, because a full disk must stop neither a start nor a backup.
+   * @param onlyFrom an order that is repeated raises only once
+   * @returns whether the counter has risen
+   */
+  private async raise(name: string, mark: DataMark, onlyFrom?: number): Promise<boolean> {
+    try {
+      return await this.turns.run(name, async () => {
+        const { sight, trouble } = await this.judge({ name, mark, accepts: 'marked' });
+        const isSound = trouble === undefined && isSameMark(sight.note?.mark, mark);
+        const isDue = onlyFrom === undefined || onlyFrom === this.counters.countOf(name, mark);
+        if (isSound && isDue) {
+          await this.counters.raise(name, mark);
+        }
+        return isSound && isDue;
+      });
+    } catch (error) {
+      this.warn(error);
+      return false;
+    }
   }
 
   private async keep(names: readonly string[]): Promise<void> {
@@ -300,9 +382,9 @@ export class DataMarks implements Startable {
     this.changed();
   }
 
-  private changed(): void {
+  private changed(isUrgent = false): void {
     for (const listener of this.listeners) {
-      listener();
+      listener(isUrgent);
     }
   }
 

@@ -1,9 +1,11 @@
 // Keeps the notes on this node's disk. A volume's note is in its record, and a file of the root has a copy. skein writes
-// nothing into a bound folder, so that note is only in the file.
+// nothing into a bound folder, so that note is only in the file. A volume's counter is beside its record, and those of
+// folders are in another file of the root.
 import { rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../../shared/durable_file.ts';
+import { syncDirectory, writeDurably } from '../../../shared/durable_file.ts';
 import type { Logger } from '../../../shared/log.ts';
+import { MAX_TOLD_MARKS, type MarkCount } from '../../../shared/model/volumes/mark.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { planOf } from '../../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -11,15 +13,19 @@ import { mountedOf } from '../../kernel/mounts/mount_table.ts';
 import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
 import { asideSuffix, type LocalVolumes } from '../local_volumes.ts';
+import { readIfThere } from '../volume_records.ts';
 import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { NoteFile } from './note_file.ts';
-import { readNote } from './read_note.ts';
+import { readCount, readNote } from './read_note.ts';
 import { allNotes, hides, noteOfVolume } from './volume_notes.ts';
+
+const COUNT_FILE = 'count.json';
 
 export class DiskMarkStorage implements MarkStorage {
   private readonly volumes: LocalVolumes;
   private readonly file: NoteFile<DataNote>;
   private readonly arrivals: NoteFile<string>;
+  private readonly folderCounts: NoteFile<MarkCount>;
 
   constructor(
     dependencies: { readonly log: Logger; readonly volumes: LocalVolumes },
@@ -35,6 +41,12 @@ export class DiskMarkStorage implements MarkStorage {
       path: join(options.root, 'data-arrivals.json'),
       read: (value) => (typeof value === 'string' ? value : undefined),
       kindOf: kindOfData,
+    });
+    this.folderCounts = new NoteFile(dependencies, {
+      path: join(options.root, 'data-counts.json'),
+      read: readCount,
+      kindOf: kindOfData,
+      limit: MAX_TOLD_MARKS,
     });
     this.volumes.onInstalled(async (volume) => this.writeArrival(volume.name, await placeOfVolume(volume)));
     this.volumes.onRemoved(async ({ name, note, arrivedBy }) => {
@@ -85,6 +97,22 @@ export class DiskMarkStorage implements MarkStorage {
     }
   }
 
+  async readCount(name: string): Promise<MarkCount | undefined> {
+    if (isFolder(name)) {
+      return (await this.folderCounts.all()).get(name);
+    }
+    const text = await readIfThere(this.countPath(name));
+    return text === undefined ? undefined : parseCount(text);
+  }
+
+  async writeCount(name: string, counted: MarkCount): Promise<void> {
+    if (isFolder(name)) {
+      await this.folderCounts.put(name, counted);
+    } else {
+      await writeDurably(this.countPath(name), JSON.stringify(counted));
+    }
+  }
+
   writeArrival(name: string, place: string | undefined): Promise<void> {
     return this.arrivals.put(name, place);
   }
@@ -110,6 +138,10 @@ export class DiskMarkStorage implements MarkStorage {
     }
   }
 
+  private countPath(name: string): string {
+    return join(this.volumes.folderOf(name), COUNT_FILE);
+  }
+
   /** In this order, a power cut cannot leave a copy with an earlier mark, which would make the volume look like another. */
   private async annotate(name: string, note: DataNote): Promise<void> {
     const last = (await this.file.all()).get(name);
@@ -119,6 +151,15 @@ export class DiskMarkStorage implements MarkStorage {
     if (await this.volumes.annotate(name, { note })) {
       await this.file.put(name, note);
     }
+  }
+}
+
+/** A damaged file is no counter. The task then waits for a person, which loses no data. */
+function parseCount(text: string): MarkCount | undefined {
+  try {
+    return readCount(JSON.parse(text));
+  } catch {
+    return undefined;
   }
 }
 

@@ -55,6 +55,15 @@ export function troubleOf(
   return isEarlierMark(note?.mark, mark) ? 'older' : 'other';
 }
 
+/** For data whose counter is lower than the store's. */
+export function troubleOfCount({ note, place }: DataSight): DataTrouble | undefined {
+  if (note?.isRemoved) {
+    // A person has deleted the volume with its counter, and the task may begin it anew.
+    return undefined;
+  }
+  return place === undefined ? 'missing' : 'older';
+}
+
 /** The note for data that has passed `troubleOf`. */
 export function nextNote({ note }: DataSight, mark: DataMark, place: string): DataNote {
   const formerPlaces = (note === undefined ? [] : [...(note.formerPlaces ?? []), note.place])

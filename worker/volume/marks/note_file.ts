@@ -14,6 +14,8 @@ interface NoteFileOptions<Note> {
   readonly read: (value: unknown) => Note | undefined;
   /** Notes of one kind do not push out those of another. */
   readonly kindOf: (name: string, note: Note) => string;
+  /** Of each kind, instead of `MAX_NOTES`. */
+  readonly limit?: number;
 }
 
 export class NoteFile<Note> {
@@ -45,9 +47,9 @@ export class NoteFile<Note> {
       }
       if (note !== undefined) {
         next.set(name, note);
-        const { kindOf } = this.options;
+        const { kindOf, limit = MAX_NOTES } = this.options;
         const ofItsKind = [...next].filter(([key, other]) => kindOf(key, other) === kindOf(name, note));
-        for (const [oldest] of ofItsKind.slice(0, -MAX_NOTES)) {
+        for (const [oldest] of ofItsKind.slice(0, -limit)) {
           next.delete(oldest);
         }
       }

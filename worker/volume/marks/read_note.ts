@@ -1,18 +1,16 @@
-// Reads a note from JSON. Pure.
+// Reads a note or a counter from JSON. Pure.
+import type { DataMark, MarkCount } from '../../../shared/model/volumes/mark.ts';
 import type { DataNote } from './api.ts';
 
 /** @returns undefined unless the value is a note */
 export function readNote(value: unknown): DataNote | undefined {
-  const { mark, place, formerPlaces, wasEmpty, isLeft, isRemoved } = fieldsOf(value);
-  const { id, generation, origin } = fieldsOf(mark);
-  if (typeof id !== 'string' || id === '' || typeof origin !== 'string' || typeof place !== 'string') {
-    return undefined;
-  }
-  if (typeof generation !== 'number' || !Number.isSafeInteger(generation) || generation < 0) {
+  const { mark: marked, place, formerPlaces, wasEmpty, isLeft, isRemoved } = fieldsOf(value);
+  const mark = readMark(marked);
+  if (mark === undefined || typeof place !== 'string') {
     return undefined;
   }
   return {
-    mark: { id, generation, origin },
+    mark,
     place,
     ...(Array.isArray(formerPlaces) && {
       formerPlaces: formerPlaces.filter((one) => typeof one === 'string'),
@@ -21,6 +19,25 @@ export function readNote(value: unknown): DataNote | undefined {
     ...(isLeft === true && { isLeft }),
     ...(isRemoved === true && { isRemoved }),
   };
+}
+
+/** @returns undefined unless the value is a counter */
+export function readCount(value: unknown): MarkCount | undefined {
+  const { mark: marked, count } = fieldsOf(value);
+  const mark = readMark(marked);
+  return mark !== undefined && isWholeNumber(count) ? { mark, count } : undefined;
+}
+
+function readMark(value: unknown): DataMark | undefined {
+  const { id, generation, origin } = fieldsOf(value);
+  if (typeof id !== 'string' || id === '' || typeof origin !== 'string') {
+    return undefined;
+  }
+  return isWholeNumber(generation) ? { id, generation, origin } : undefined;
+}
+
+function isWholeNumber(value: unknown): value is number {
+  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

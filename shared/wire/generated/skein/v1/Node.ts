@@ -9,6 +9,7 @@ import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as
 import type { NodeCertificate as _skein_v1_NodeCertificate, NodeCertificate__Output as _skein_v1_NodeCertificate__Output } from '../../skein/v1/NodeCertificate.ts';
 import type { NodeEncryption as _skein_v1_NodeEncryption, NodeEncryption__Output as _skein_v1_NodeEncryption__Output } from '../../skein/v1/NodeEncryption.ts';
 import type { NodeProxy as _skein_v1_NodeProxy, NodeProxy__Output as _skein_v1_NodeProxy__Output } from '../../skein/v1/NodeProxy.ts';
+import type { NodeTwins as _skein_v1_NodeTwins, NodeTwins__Output as _skein_v1_NodeTwins__Output } from '../../skein/v1/NodeTwins.ts';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Node {
@@ -25,6 +26,7 @@ export interface Node {
   'encryption'?: (_skein_v1_NodeEncryption | null);
   'drainDeadlineUs'?: (number | string | Long);
   'proxy'?: (_skein_v1_NodeProxy | null);
+  'twins'?: (_skein_v1_NodeTwins | null);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
@@ -32,6 +34,7 @@ export interface Node {
   '_encryption'?: "encryption";
   '_drainDeadlineUs'?: "drainDeadlineUs";
   '_proxy'?: "proxy";
+  '_twins'?: "twins";
 }
 
 export interface Node__Output {
@@ -48,6 +51,7 @@ export interface Node__Output {
   'encryption'?: (_skein_v1_NodeEncryption__Output | null);
   'drainDeadlineUs'?: (number);
   'proxy'?: (_skein_v1_NodeProxy__Output | null);
+  'twins'?: (_skein_v1_NodeTwins__Output | null);
   '_description'?: "description";
   '_managerStatus'?: "managerStatus";
   '_overlayIndex'?: "overlayIndex";
@@ -55,4 +59,5 @@ export interface Node__Output {
   '_encryption'?: "encryption";
   '_drainDeadlineUs'?: "drainDeadlineUs";
   '_proxy'?: "proxy";
+  '_twins'?: "twins";
 }

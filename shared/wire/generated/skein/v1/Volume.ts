@@ -4,6 +4,7 @@ import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } f
 import type { VolumeSpec as _skein_v1_VolumeSpec, VolumeSpec__Output as _skein_v1_VolumeSpec__Output } from '../../skein/v1/VolumeSpec.ts';
 import type { VolumeCopy as _skein_v1_VolumeCopy, VolumeCopy__Output as _skein_v1_VolumeCopy__Output } from '../../skein/v1/VolumeCopy.ts';
 import type { DataMove as _skein_v1_DataMove, DataMove__Output as _skein_v1_DataMove__Output } from '../../skein/v1/DataMove.ts';
+import type { CopyCount as _skein_v1_CopyCount, CopyCount__Output as _skein_v1_CopyCount__Output } from '../../skein/v1/CopyCount.ts';
 
 export interface Volume {
   'id'?: (string);
@@ -11,6 +12,7 @@ export interface Volume {
   'spec'?: (_skein_v1_VolumeSpec | null);
   'copy'?: (_skein_v1_VolumeCopy | null);
   'move'?: (_skein_v1_DataMove | null);
+  'counts'?: (_skein_v1_CopyCount)[];
   '_copy'?: "copy";
   '_move'?: "move";
 }
@@ -21,6 +23,7 @@ export interface Volume__Output {
   'spec': (_skein_v1_VolumeSpec__Output | null);
   'copy'?: (_skein_v1_VolumeCopy__Output | null);
   'move'?: (_skein_v1_DataMove__Output | null);
+  'counts': (_skein_v1_CopyCount__Output)[];
   '_copy'?: "copy";
   '_move'?: "move";
 }
