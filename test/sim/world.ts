@@ -58,6 +58,7 @@ export type Rule =
   | 'one-server'
   | 'moves-whole'
   | 'first-import'
+  | 'told'
   | 'backups-last'
   | 'no-needless-wait'
   | 'safe-advice'

@@ -46,6 +46,19 @@ function stepsOf(pauseMs: number, ...kinds: readonly StepKind[]): readonly Step[
 
 export const HOME_MUTANTS: readonly Mutant[] = [
   {
+    name: 'says nothing of data that an update leaves behind',
+    rules: ['told'],
+    seed: 1,
+    hasOperator: true,
+    steps: stepsOf(100, 'deploy').map((step) => ({ ...step, dice: 0.85 })),
+    breakIt: () =>
+      patch(ServiceCalls.prototype, 'update', (original) => {
+        return async function update(this: ServiceCalls, ...args: unknown[]) {
+          return { ...(await Reflect.apply(original, this, args)), warnings: [] };
+        } as Method;
+      }),
+  },
+  {
     name: 'marks the data of a task that is only ready',
     rules: ['rows-served', 'no-needless-wait'],
     seed: 6,

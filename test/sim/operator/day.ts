@@ -16,6 +16,7 @@ import { StackCommands } from './stack_commands.ts';
 import { StateCommands } from './state_commands.ts';
 import { pick, type Step, type StepKind } from './steps.ts';
 import type { Terminal } from './terminal.ts';
+import { deployTypo } from './typos.ts';
 import { VolumeCommands } from './volume_commands.ts';
 
 interface Choice extends Step {
@@ -105,7 +106,9 @@ export class Day {
 
   private readonly actions: Readonly<Record<StepKind, (choice: Choice) => unknown>> = {
     deploy: ({ client, application, dice }) =>
-      this.services.deploy(client, application, dice < 0.5 ? [] : undefined),
+      dice < 0.8
+        ? this.services.deploy(client, application, dice < 0.5 ? [] : undefined)
+        : deployTypo(this, application, dice < 0.9 ? 'source' : 'target'),
     'deploy-elsewhere': ({ client, application, host, dice }) =>
       this.services.deploy(client, application, [
         `node.hostname${dice < 0.7 ? '==' : '!='}${host.containers.name}`,
