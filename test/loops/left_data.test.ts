@@ -223,6 +223,20 @@ describe('a successor', () => {
     expect(scene.where('s_pg')).toBe('n2');
   });
 
+  it('returns from an empty twin as advised', async () => {
+    await deploy('s_db');
+    await report('s_data', 'database');
+    await deploy('s_pg', { node: 'n2' });
+    await remove('s_db');
+    const [finding = ''] = await findings();
+    const [use = ''] = commandsIn(finding, 'allow n1 in its constraints');
+    const { placement: _, ...task } = scene.service('s_pg').spec.task;
+    await scene.change('s_pg', { task });
+    await scene.type(use);
+    expect(scene.where('s_pg')).toBe('n1');
+    expect(await findings()).toEqual([]);
+  });
+
   it('with the volume of its image counts once the old service goes', async () => {
     await deploy('s_db', { volumes: [], declares: ['/db'] });
     await report('s_db-db', 'files');

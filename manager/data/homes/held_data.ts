@@ -1,6 +1,7 @@
 // Gives the rule of left_data.ts its facts. A home remembers how each writer last had its files, so the rule can be asked
 // at any later time. Data without such a record counts only at the moment of a change. Pure.
 import { isOneOff } from '../../../shared/api/one_off.ts';
+import { shortName } from '../../../shared/api/stack_names.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -11,7 +12,7 @@ import type { ReadView } from '../../store/api.ts';
 import { type DataMount, imagePathsOf, isSameRepository, mountsOf, stackOf } from './data_mounts.ts';
 import { type Departure, departureOf, type HeldData } from './left_data.ts';
 import { nextTasks } from './next_task.ts';
-import { copiesOf, hasStarted, isCopyRecord, writerOf } from './records.ts';
+import { type CopyRecord, copiesOf, hasStarted, isCopyRecord, writerOf } from './records.ts';
 import type { HomeSources } from './whereabouts.ts';
 
 /** The services that run without the files of this home now. */
@@ -34,8 +35,16 @@ export function departuresBy(sources: HomeSources, changed: Service): readonly D
   if (before.length + changed.spec.task.container.mounts.length === 0) {
     return [];
   }
+  const names = new Set(mountsOf(view, changed, 1).map(({ name }) => name));
+  const mayConcern = ({ spec, copy }: CopyRecord) =>
+    names.has(spec.name) ||
+    copy.writers.some(({ service, lastUse }) => {
+      const mayBeReplaced = stored === undefined || view.byName('service', service).length === 0;
+      return service === changed.spec.name || (mayBeReplaced && isAkin(changed, service, lastUse));
+    });
   const recorded = [...view.all('volume')]
     .filter(isCopyRecord)
+    .filter(mayConcern)
     .flatMap(({ spec, copy }) => recordedIn(view, spec.name, copy));
   const holders = stored === undefined ? neighboursOf(view, changed) : [stored];
   return [...recorded, ...holders.flatMap((holder) => unrecordedOf(sources, holder))]
@@ -175,11 +184,20 @@ function neighboursOf(view: ReadView, { spec }: Service): readonly Service[] {
 }
 
 /** While the holder exists, only a twin of its data makes another service a successor. */
-function candidatesFor(view: ReadView, { name, holder }: HeldData): readonly Service[] {
-  const [own] = view.byName('service', holder);
-  return own === undefined
-    ? [...view.all('service')]
-    : [own, ...view.servicesByData(name).filter(({ id }) => id !== own.id)];
+function candidatesFor(view: ReadView, { name, holder, lastUse }: HeldData): readonly Service[] {
+  const own = view.byName('service', holder);
+  const akin = own.length > 0 ? [] : [...view.all('service')].filter((one) => isAkin(one, holder, lastUse));
+  const all = [...own, ...view.servicesByData(name), ...akin];
+  return [...new Map(all.map((service) => [service.id, service])).values()];
+}
+
+/** A quick look that spares the rule most pairs: a successor has the holder's stack, or its key in another stack. */
+function isAkin({ spec }: Service, holder: string, lastUse: LastUse | undefined): boolean {
+  if (lastUse === undefined || lastUse.stack === '') {
+    return false;
+  }
+  const stack = stackOf(spec);
+  return stack === lastUse.stack || shortName(stack, spec.name) === shortName(lastUse.stack, holder);
 }
 
 function mountOf(view: ReadView, service: Service, slot: number, name: string): DataMount | undefined {

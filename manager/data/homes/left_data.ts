@@ -43,7 +43,7 @@ type Change =
   | { readonly kind: 'volume'; readonly name: string | undefined }
   | { readonly kind: 'path'; readonly path: string }
   | { readonly kind: 'image'; readonly path: string }
-  | { readonly kind: 'node' };
+  | { readonly kind: 'node'; readonly hasHolder: boolean };
 
 export interface Departure {
   readonly data: HeldData;
@@ -144,7 +144,7 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
     }
     // `docker stack deploy` sends no file, so nobody knows whether the old name is still in it.
     const isUnplanned = isOfSameStack && !followsCompose(spec);
-    return departure({ kind: 'node' }, holder === undefined || isUnplanned);
+    return departure({ kind: 'node', hasHolder: holder !== undefined }, holder === undefined || isUnplanned);
   }
   if (!isSameRepository(spec.task.container.image, lastUse.image)) {
     return undefined;

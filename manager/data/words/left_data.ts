@@ -2,6 +2,7 @@
 import { dataText } from '../../../shared/model/volumes/volume.ts';
 import { shellWord } from '../../../shared/text.ts';
 import type { Departure } from '../homes/left_data.ts';
+import type { Site } from '../homes/whereabouts.ts';
 
 /** Without a full stop, like other warnings. */
 export function departureText(departure: Departure): string {
@@ -15,8 +16,7 @@ export function departureText(departure: Departure): string {
 
 export function departureFinding(departure: Departure): string {
   const { name, site } = departure.data;
-  const release = `skein volume release --node ${shellWord(site?.hostname ?? '')} ${shellWord(name)}`;
-  return `${departureText(departure)}. If the change is intended, run \`${release}\`.`;
+  return `${departureText(departure)}. If the change is intended, run \`${commandOn('release', name, site)}\`.`;
 }
 
 function changeText({ data: { lastUse }, change }: Departure): string {
@@ -34,14 +34,20 @@ function changeText({ data: { lastUse }, change }: Departure): string {
   }
 }
 
-function wayBack({ data: { name, site, lastUse }, change }: Departure): string {
+function wayBack({ data: { name, site, holder, lastUse }, service, change }: Departure): string {
   switch (change.kind) {
     case 'volume':
     case 'path':
       return `mount ${name} at ${lastUse.path}`;
     case 'image':
       return `use the earlier image, or set the program's data folder to ${lastUse.path}`;
-    case 'node':
-      return `let it run on ${site?.hostname}`;
+    case 'node': {
+      const use = `allow ${site?.hostname} in its constraints, and run \`${commandOn('use', name, site)}\``;
+      return change.hasHolder ? `remove ${service}, or remove ${holder}, ${use}` : use;
+    }
   }
+}
+
+function commandOn(verb: 'use' | 'release', name: string, site: Site | undefined): string {
+  return `skein volume ${verb} --node ${shellWord(site?.hostname ?? '')} ${shellWord(name)}`;
 }
