@@ -6,7 +6,13 @@ import { localContext } from '../machine/agent_process.ts';
 import type { ManagerProcess } from '../machine/manager_process.ts';
 import { Violation } from '../world.ts';
 import { type Application, servicesOf } from './applications.ts';
-import type { Day } from './day.ts';
+import type { ServiceCommands } from './service_commands.ts';
+import type { Terminal } from './terminal.ts';
+
+interface Day {
+  readonly terminal: Terminal;
+  readonly services: ServiceCommands;
+}
 
 /** The service runs with the typo for so long. */
 const TYPO_MS = 1_500;
