@@ -29,7 +29,6 @@ import { HaproxyDriver } from '../worker/proxy/driver.ts';
 import { checkContainer } from '../worker/runtime/container_check.ts';
 import { DockerPaths } from '../worker/runtime/host/docker_paths.ts';
 import { describeHost } from '../worker/runtime/host/host_facts.ts';
-import type { MountGuard } from '../worker/runtime/api.ts';
 import { ContainerRuntime } from '../worker/runtime/runtime.ts';
 import type { VolumeUser } from '../worker/volume/api.ts';
 import { AllNetworks } from '../worker/user_network/container_addresses.ts';
@@ -57,7 +56,7 @@ import type { AgentParts, AgentView } from './workload/agent.ts';
 import { containerEvents } from './workload/container_events.ts';
 import { createSampler } from './workload/figures.ts';
 import { NodeNetwork } from './workload/node_network.ts';
-import { guardServers } from './workload/server_guard.ts';
+import { createDatabases } from './workload/databases.ts';
 import { TaskContainers } from './workload/task_containers.ts';
 import { KeptLogs } from '../worker/kept_logs/kept_logs.ts';
 import { RequestFiles } from '../worker/kept_logs/request_files.ts';
@@ -201,17 +200,18 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     },
     { execRoot, balancer, dns: options.dns, mtu: options.mtu },
   );
-  const guardMounts: MountGuard = (id, mounts) =>
-    guardServers(
-      {
-        containers: () => runtime.list(),
-        image: (holder) => images.heldBy(holder),
-        task: (taskId) => task(taskId),
-        plain: (containerId) => containers.find(containerId)?.record,
-      },
-      id,
-      mounts,
-    );
+  const { databases, servers, guardMounts } = createDatabases(
+    {
+      clock,
+      log: volumeLog,
+      runtime,
+      volumes,
+      image: (holder) => images.heldBy(holder),
+      task: (taskId) => task(taskId),
+      plain: (containerId) => containers.find(containerId)?.record,
+    },
+    root,
+  );
   const containers: Containers = new Containers(
     {
       clock,
@@ -251,7 +251,8 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     volumes,
     marks,
     mirrors,
-    guardMounts,
+    databases,
+    servers,
     runtime,
     keptLogs,
     requests,
@@ -347,6 +348,7 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
       builder,
       proxy,
       node,
+      databases,
       backups,
       { start: async () => undefined, stop: () => auditFiles.settled() },
       startOnly(() =>

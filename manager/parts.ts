@@ -156,7 +156,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
           new MirrorWishes({ ...loop('mirrors'), volumes }),
         ]
       : []),
-    new Autoscaler({ ...loop('autoscaler'), collect: () => figures.collect() }),
+    new Autoscaler({ ...loop('autoscaler'), volumes, collect: () => figures.collect() }),
     new DueLoop(loop('rebalance'), new AutoRebalance({ store, clock, advisor })),
     new RootRotator(loop('ca')),
     new KeyManager(loop('network-keys')),

@@ -1,42 +1,102 @@
-// Tells from a command line whether it starts a database server that skein knows. Pure.
+// The database servers that skein knows, each with its own files, and what "the same program" means. Pure.
+import { parseNameIfValid } from './image_reference.ts';
 
-/** By the name of the program, the kind of files that it serves. */
-const SERVERS: ReadonlyMap<string, string> = new Map([
-  ['postgres', 'postgres'],
-  ['postmaster', 'postgres'],
-  ['mysqld', 'mysql'],
-  ['mysqld_safe', 'mysql'],
-  ['mariadbd', 'mysql'],
-  ['mariadbd-safe', 'mysql'],
-  ['mongod', 'mongo'],
-  ['redis-server', 'redis'],
-  ['valkey-server', 'redis'],
-]);
+interface Server {
+  readonly kind: string;
+  /** Names of its process, and of the launchers that its images run. */
+  readonly programs: readonly string[];
+  /** A virtual machine runs it, and has this in its command line. */
+  readonly inMachine?: RegExp;
+  /** With one of these arguments, the program is a tool. */
+  readonly tools?: readonly string[];
+  /** It makes one of these in the folder of its data. */
+  readonly files: readonly string[];
+}
+
+const SERVERS: readonly Server[] = [
+  { kind: 'postgres', programs: ['postgres', 'postmaster'], files: ['PG_VERSION'] },
+  {
+    kind: 'mysql',
+    programs: ['mysqld', 'mysqld_safe', 'mariadbd', 'mariadbd-safe'],
+    files: ['ibdata1', 'aria_log_control'],
+  },
+  { kind: 'mongo', programs: ['mongod'], files: ['WiredTiger'] },
+  {
+    kind: 'redis',
+    programs: ['redis-server', 'valkey-server'],
+    tools: ['--sentinel'],
+    files: ['dump.rdb', 'appendonly.aof', 'appendonlydir'],
+  },
+  { kind: 'sqlserver', programs: ['sqlservr'], files: ['master.mdf'] },
+  { kind: 'couchdb', programs: ['couchdb'], inMachine: /\bcouchdb\b/, files: ['_dbs.couch'] },
+  {
+    kind: 'influxdb',
+    programs: ['influxd'],
+    tools: ['backup', 'restore', 'inspect', 'version'],
+    files: ['influxd.bolt'],
+  },
+  {
+    kind: 'elasticsearch',
+    programs: ['elasticsearch', 'eswrapper', 'opensearch'],
+    inMachine: /\borg\.(?:elasticsearch|opensearch)\.bootstrap\./,
+    files: ['node.lock'],
+  },
+  { kind: 'prometheus', programs: ['prometheus'], files: ['chunks_head'] },
+];
+/** Of Java and Erlang. */
+const MACHINES: ReadonlySet<string> = new Set(['java', 'beam', 'beam.smp']);
 /** These run the rest of their command line. */
 const WRAPPER = /entrypoint|^(?:tini|dumb-init|--)$/;
 /** With one of these, a server prints a text and ends. */
-const QUESTIONS: ReadonlySet<string> = new Set(['--version', '-V', '--help', '-?']);
+const QUESTIONS: readonly string[] = ['--version', '-V', '--help', '-?'];
 
-/** Undefined for any other program, also if a server's name is among its arguments. */
+export interface Program {
+  readonly image: string;
+  /** Equal for images with the same content. */
+  readonly imageId?: string | undefined;
+  readonly words: readonly string[];
+}
+
+/** The kind of server that a command line runs. Undefined for any other program, also with a server's name as an argument. */
 export function serverKind(words: readonly string[]): string | undefined {
-  return isQuestion(words) ? undefined : SERVERS.get(programOf(words));
+  const program = programOf(words);
+  const server = SERVERS.find(({ programs, inMachine }) =>
+    MACHINES.has(program) ? inMachine?.test(words.join(' ')) : programs.includes(program),
+  );
+  const isTool = [...QUESTIONS, ...(server?.tools ?? [])].some((word) => words.includes(word));
+  return isTool ? undefined : server?.kind;
+}
+
+/** The kind of server that makes a file of this name. */
+export function kindOfFile(name: string): string | undefined {
+  return SERVERS.find(({ files }) => files.includes(name))?.kind;
+}
+
+/** The entrypoints of the usual images hand such flags to the image's own command. */
+export function hasOnlyFlags(words: readonly string[]): boolean {
+  return programOf(words).startsWith('-') && !QUESTIONS.some((word) => words.includes(word));
+}
+
+/** Registry, namespace and tag do not count, because a mirror or another version has the same server. */
+export function isSameImage(a: Program, b: Program): boolean {
+  const hasSameContent = a.imageId !== undefined && a.imageId === b.imageId;
+  return hasSameContent || shortName(a.image) === shortName(b.image);
+}
+
+export function isSameProgram(a: Program, b: Program): boolean {
+  return a.words.join('\0') === b.words.join('\0') && isSameImage(a, b);
 }
 
 /** The name of the first program that is no wrapper. An entrypoint script may be followed by a flag instead. */
-export function programOf(words: readonly string[]): string {
-  const names = words.map((word) => (word.startsWith('-') ? word : word.slice(word.lastIndexOf('/') + 1)));
+function programOf(words: readonly string[]): string {
+  const names = words.map((word) => (word.startsWith('-') ? word : lastPart(word)));
   return names.find((name) => !WRAPPER.test(name)) ?? '';
 }
 
-export function isQuestion(words: readonly string[]): boolean {
-  return words.some((word) => QUESTIONS.has(word));
+function shortName(image: string): string {
+  return lastPart(parseNameIfValid(image)?.path ?? image);
 }
 
-/** True if the spec runs what its image runs, at most with other flags. */
-export function runsDefault(spec: {
-  readonly command: readonly string[];
-  readonly args: readonly string[];
-}): boolean {
-  const [first = '-'] = spec.args;
-  return spec.command.length === 0 && first.startsWith('-') && !isQuestion(spec.args);
+function lastPart(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
 }

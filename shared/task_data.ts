@@ -5,6 +5,7 @@ import type { Labels } from './model/meta.ts';
 import { isSystemPath } from './model/volumes/storage.ts';
 import type { Task } from './model/task.ts';
 import { containerSpecOf } from './model/task_spec.ts';
+import { SHARED_WRITES_LABEL } from './model/volumes/volume.ts';
 import { planOfMount, storageOfPlan } from './model/volumes/volume_options.ts';
 import { cleanTarget } from './mount_target.ts';
 import { expandText } from './task_template.ts';
@@ -77,6 +78,16 @@ export function dataUses(task: Task): readonly DataUse[] {
     }
   }
   return [...uses.values()];
+}
+
+/** The names of the data that the task writes, and that no label lets others write too. */
+export function unsharedWrites(task: Task): readonly string[] {
+  return dataUses(task)
+    .filter(({ isWritten }) => isWritten)
+    .filter(
+      ({ labels }) => !labelFlag(SHARED_WRITES_LABEL, labels, task.labels, containerSpecOf(task).labels),
+    )
+    .map(({ name }) => name);
 }
 
 /** The first `true` or `false` that one of the label sets has for this key. */

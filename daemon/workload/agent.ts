@@ -27,7 +27,8 @@ import type { RequestFiles } from '../../worker/kept_logs/request_files.ts';
 import type { Sampler } from '../../worker/measures/sampler.ts';
 import type { LinuxNetworkPlane } from '../../worker/network/plane.ts';
 import type { DomainProxy } from '../../worker/proxy/api.ts';
-import type { MountGuard } from '../../worker/runtime/api.ts';
+import type { DatabaseWatch } from '../../worker/volume/databases/database_watch.ts';
+import type { ServerGuard } from '../../worker/volume/databases/server_guard.ts';
 import type { ContainerRuntime } from '../../worker/runtime/runtime.ts';
 import { TaskNetworks } from '../../worker/user_network/task_networks.ts';
 import type { UserNetworks } from '../../worker/user_network/user_networks.ts';
@@ -52,7 +53,8 @@ export interface AgentParts {
   readonly volumes: LocalVolumes;
   readonly marks: DataMarks;
   readonly mirrors: NodeMirrors;
-  readonly guardMounts: MountGuard;
+  readonly databases: DatabaseWatch;
+  readonly servers: ServerGuard;
   readonly runtime: ContainerRuntime;
   readonly keptLogs: KeptLogs;
   readonly requests: RequestFiles;
@@ -113,7 +115,7 @@ export function createAgent(parts: AgentParts, place: AgentPlace): AgentHandle &
       absence: network.absence,
       entry,
       claims: parts.claims,
-      volumes: new NodeData({ clock, volumes: parts.volumes, tasks }),
+      volumes: new NodeData({ clock, databases: parts.databases, volumes: parts.volumes, tasks }),
       marks: parts.marks,
       channels: new ChannelJoiner({
         log,
@@ -248,7 +250,7 @@ function localParts(
     images,
     volumes,
     marks,
-    guardMounts,
+    servers,
     runtime,
     proxy,
     userNetworks,
@@ -265,7 +267,7 @@ function localParts(
     network: new TaskNetworks({ plane, networks: userNetworks }),
     volumes,
     marks,
-    guardMounts,
+    servers,
     database: new TaskDatabase({ log }, { root }),
     genericResources: description.resources.generic,
     node: () => ({

@@ -10,8 +10,8 @@ const OWN = { 'skein.replicas-max': '2' };
 const status = { state: 'running', timestamp: 0, message: '', error: '', ports: [] } as const;
 
 /** The service `web`, with one replica that uses a whole processor. */
-async function scene(labels: Labels) {
-  const spec = serviceSpec({ labels });
+async function scene(labels: Labels, container = containerSpec()) {
+  const spec = serviceSpec({ labels, task: taskSpec({ container }) });
   const bed = await harness((tx) => {
     tx.create(
       'service',
@@ -37,6 +37,28 @@ it('scales with one write, and keeps the spec that a rollback returns to', async
     autoscale: { last: { from: 1, to: 2, reason: 'cpu at 100% per replica, above 70%' }, note: '' },
   });
   expect(store.version).toBe(before + 1);
+});
+
+it('adds no replica to a database, and says why', async () => {
+  const mounts = [{ type: 'volume', source: 'rows', target: '/d', readOnly: false } as const];
+  const { clock, store, web } = await scene(OWN, containerSpec({ mounts }));
+  const writers = [{ service: web()?.spec.name ?? '', slot: 1, constraints: [] }];
+  const copy = {
+    nodeId: 'n1',
+    hostname: 'h1',
+    state: 'home',
+    storage: 'local',
+    writers,
+    apart: [],
+    isDatabase: true,
+  } as const;
+  const spec = { name: 'rows', labels: {}, driver: 'local' };
+  await store.update((tx) => tx.create('volume', { id: 'v', meta: task({ id: 't' }).meta, spec, copy }));
+  await clock.advance(100_000);
+  expect(web()).toMatchObject({
+    spec: { mode: { replicas: 1 } },
+    autoscale: { note: expect.stringContaining('volume rows is a database') },
+  });
 });
 
 it('leaves a stopped service its number of replicas', async () => {

@@ -11,8 +11,10 @@ import { managerUpgradeProblem } from '../../shared/model/features.ts';
 import { FIGURES_PERIOD_MS, type NodeFigures, type TaskFigures } from '../../shared/model/figures.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { Service } from '../../shared/model/service.ts';
+import { growthRefusal } from '../data/homes/one_server.ts';
 import type { Store } from '../store/api.ts';
 import { isOnDownNode } from '../store/lost_task.ts';
+import type { VolumePlaces } from '../store/volume_places.ts';
 import { decide, type Trend } from './decide.ts';
 import { isRunning, otherAutoscaler, withReplicas, withStatus } from './scaled_services.ts';
 
@@ -23,6 +25,7 @@ export interface AutoscalerDependencies {
   readonly store: Store;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly volumes: VolumePlaces;
   readonly collect: () => Promise<readonly NodeFigures[]>;
 }
 
@@ -126,18 +129,19 @@ export class Autoscaler implements Startable {
     return outcomes;
   }
 
-  private judge(
-    { id, spec, updateStatus, autoscale }: Service,
-    figures: readonly TaskFigures[],
-    other: string | undefined,
-  ): Outcome {
-    const { store, clock } = this.dependencies;
+  private judge(service: Service, figures: readonly TaskFigures[], other: string | undefined): Outcome {
+    const { store, clock, volumes } = this.dependencies;
+    const { id, spec, updateStatus, autoscale } = service;
     const { policy, problem } = readPolicy(spec);
     if (policy === undefined || spec.mode.kind !== 'replicated' || isStoppedByUser(spec)) {
       return { note: problem?.message ?? '' };
     }
     if (policy.source === 'swarm' && other !== undefined) {
       return { note: `left to the service ${other}, which reads the swarm.autoscaler labels` };
+    }
+    const refusal = growthRefusal({ view: store.view, places: volumes }, withReplicas(service, 2));
+    if (refusal !== undefined) {
+      return { note: refusal };
     }
     const before = this.watched.get(id);
     const running = new Set(

@@ -4,7 +4,7 @@ import { isJob } from '../../shared/model/job.ts';
 import type { PartProgress } from '../../shared/model/operation.ts';
 import type { Service, ServiceSpec } from '../../shared/model/service.ts';
 import { isServing, PASSING_WAIT, RUNS_WITH_WARNING, slotOf, type Task } from '../../shared/model/task.ts';
-import { waitsForData } from '../../shared/model/volumes/volume.ts';
+import { DATA_IN_USE, waitsForData } from '../../shared/model/volumes/volume.ts';
 import { readSchedule } from '../../shared/schedule/labels.ts';
 
 /** A task without a health check has to run this long. One that follows a failure has to run longer. */
@@ -178,7 +178,8 @@ function obstacle(sight: Sight, open: readonly Task[]): Standing | undefined {
 function isStuck(task: Task): boolean {
   const { state, error, errorCode } = task.status;
   const isRefused = (state === 'new' || state === 'pending') && error !== '' && errorCode !== PASSING_WAIT;
-  return waitsForData(task) || state === 'failed' || isRefused;
+  const isSecondServer = state === 'ready' && errorCode === DATA_IN_USE;
+  return waitsForData(task) || state === 'failed' || isRefused || isSecondServer;
 }
 
 function activity(task: Task | undefined): string {

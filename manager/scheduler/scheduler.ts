@@ -14,7 +14,7 @@ import type { Random } from '../../shared/random.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { destinationOf, stillHolds } from '../data/homes/destination.ts';
 import { moveHold } from '../data/move_plan/move_hold.ts';
-import { serverHold } from '../data/homes/second_server.ts';
+import { serverHold } from '../data/homes/one_server.ts';
 import type { HomeWriter } from '../data/homes/marks.ts';
 import { adoptFound, planHomes, weightWithHomes } from '../data/homes/settle.ts';
 import type { HomeSources } from '../data/homes/whereabouts.ts';
@@ -199,7 +199,7 @@ export class Scheduler implements Startable {
     }
     const sources = { view: store.view, places: volumes, storeNow: store.now() };
     try {
-      const { free, seconds } = withoutSecondServers(sources, tasks, store.now());
+      const { free, seconds } = withoutSecondServers(sources, tasks);
       const preassigned = free[0] !== undefined && free[0].nodeId !== '' ? free[0] : undefined;
       const { assignments, unplaced: left } =
         preassigned === undefined
@@ -289,11 +289,11 @@ export class Scheduler implements Startable {
 }
 
 /** The end of the first server is no event of the second one's group, so that is tried again by the clock. */
-function withoutSecondServers(sources: HomeSources, tasks: readonly Task[], now: number) {
+function withoutSecondServers(sources: HomeSources, tasks: readonly Task[]) {
   const free: Task[] = [];
   const seconds: Unplaced[] = [];
   for (const task of tasks) {
-    const explanation = serverHold(sources, task, now);
+    const explanation = serverHold(sources, task);
     if (explanation === undefined) {
       free.push(task);
     } else {
@@ -330,7 +330,7 @@ function assignAll(on: HomeWriter, batch: readonly Assignment[]): ReadonlySet<Id
       continue;
     }
     // The first server may have got its node in this very pass.
-    if (serverHold({ view: tx, places }, stored, tx.now) !== undefined) {
+    if (serverHold({ view: tx, places }, stored) !== undefined) {
       continue;
     }
     const message =

@@ -1,4 +1,4 @@
-// Reports data that two copies of a program share, or that the replicas of a service have split. Pure.
+// Reports data that the replicas of a service have split. Pure.
 import { namesText } from '../formats/amount_text.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import type { Finding } from './finding.ts';

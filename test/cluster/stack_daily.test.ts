@@ -19,7 +19,13 @@ describe.concurrent('skein stack, day by day', { timeout: 400_000 }, () => {
     const project = (version: string) => {
       const usual = { ...BOX, environment: { VERSION: version } };
       const loop = (word: string) => ['sh', '-c', `echo ${word}; sleep 1; echo ${word} again; sleep 600`];
-      const db = { ...usual, command: loop('db'), volumes: ['data:/var/lib/mysql'], secrets: ['key'] };
+      const server = `touch /var/lib/mysql/ibdata1; printf '#!/bin/sh\\n${loop('db')[2]}; :' >/bin/mysqld; chmod +x /bin/mysqld; mysqld`;
+      const db = {
+        ...usual,
+        command: ['sh', '-c', server],
+        volumes: ['data:/var/lib/mysql'],
+        secrets: ['key'],
+      };
       const pinned = { ...QUICK, placement: { constraints: ['node.hostname==h3'] } };
       const services = {
         db: { ...db, deploy: pinned },
@@ -39,6 +45,9 @@ describe.concurrent('skein stack, day by day', { timeout: 400_000 }, () => {
     await folder.skein('stack deploy');
 
     expect(await shell('exec db', 'cat >/var/lib/mysql/row; exit 4', 'kept')).toMatchObject({ code: 4 });
+    await eventually('the node to see the database', WAIT_MS, async () =>
+      (await folder.attempt('service scale --dry-run day_db=2')).stderr.includes('is a database'),
+    );
     expect(await shell('run db', 'cat - /run/secrets/key /var/lib/mysql/row; exit 3', 'in ')).toMatchObject({
       code: 3,
       stdout: 'in sesamekept',

@@ -86,10 +86,23 @@ describe('a volume with a file system', () => {
 });
 
 describe('a database on a worker', () => {
-  test('gets no second server, once its node has seen its files', async () => {
-    await cluster.on('h1').createService(withVolume('rows', { host: 'h2' }));
-    const [task] = await cluster.whole('rows', 1);
-    await output(task, 'echo 17 >/data/PG_VERSION');
+  // Only its process has the name of a server.
+  const SCRIPT = `printf '#!/bin/sh\\necho 17 >/data/PG_VERSION; while sleep 1; do :; done' >/tmp/postgres; chmod +x /tmp/postgres; /tmp/postgres`;
+  const SERVER = ['/bin/sh', '-c', SCRIPT];
+  const database = (name: string) =>
+    service(name, {
+      shell: SCRIPT,
+      container: { Mounts: [{ Type: 'volume', Source: 'rows', Target: '/data' }] },
+      placement: { Constraints: ['node.hostname==h2'] },
+    });
+  const says = (name: string, text: string) =>
+    eventually('the reason', 30_000, async () =>
+      (await skein(`service ps --no-trunc ${name}`)).stdout.includes(text),
+    );
+
+  test('gets no further replica, once its node has seen its server', async () => {
+    await cluster.on('h1').createService(database('rows'));
+    await cluster.whole('rows', 1);
     await eventually(
       'the refusal',
       30_000,
@@ -104,22 +117,41 @@ describe('a database on a worker', () => {
   test('gets no second server by a plain container, but its clients run', async () => {
     const run = (...command: readonly string[]) =>
       lab.exec('h2', ['skein', 'run', '--rm', '-v', 'rows:/data', WEB_IMAGE, ...command], { mayFail: true });
-    expect(await run()).toMatchObject({
+    expect(await run(...SERVER)).toMatchObject({
       code: 125,
       stderr: expect.stringMatching(/\/data is the database of rows.*`skein service scale rows=0`/),
     });
     expect(await run('cat', '/data/PG_VERSION')).toMatchObject({ code: 0, stdout: '17\n' });
   });
 
+  test('holds a second service back through restarts, until the advice is followed', async () => {
+    await cluster.on('h1').createService(database('second'));
+    await says('second', '`skein service scale rows=0`');
+    await lab.stop('h2', { hard: true });
+    await lab.start('h2');
+    await skein('service update --force rows');
+    await cluster.whole('rows', 1);
+    await says('second', '`skein service scale rows=0`');
+    await skein('service scale -d rows=0');
+    await cluster.whole('second', 1);
+    await skein('service scale -d rows=1');
+    await says('rows', '`skein service scale second=0`');
+    await skein('service update -d --label-add skein.shared-writes=true rows');
+    await cluster.whole('rows', 1);
+    await skein('service update -d --label-rm skein.shared-writes rows');
+    await cluster.remove('second');
+  });
+
   test('waits for a plain container that has become its server', async () => {
     const onHome = (line: string) => lab.exec('h2', ['skein', ...line.split(' ')], { mayFail: true });
     await skein('service scale -d rows=0');
-    await onHome(`create --name mine --stop-signal KILL -v rows:/data ${WEB_IMAGE}`);
+    await lab.exec('h2', [
+      ...`skein create --name mine --stop-signal KILL -v rows:/data ${WEB_IMAGE}`.split(' '),
+      ...SERVER,
+    ]);
     await eventually('its start', 30_000, async () => (await onHome('start mine')).code === 0);
     await skein('service scale -d rows=1');
-    await eventually('the refusal', 30_000, async () =>
-      (await skein('service ps --no-trunc rows')).stdout.includes('`skein stop mine`'),
-    );
+    await says('rows', '`skein stop mine`');
     await onHome('stop mine');
     await cluster.whole('rows', 1);
     await onHome('rm mine');

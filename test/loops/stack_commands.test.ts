@@ -21,8 +21,7 @@ import { CONTEXT, OperatedLoops } from './operated.ts';
 
 const JOB = { kind: 'replicated-job', maxConcurrent: 1, totalCompletions: 1 } as const;
 const NEVER = { condition: 'none', delayMs: 0, maxAttempts: 0 } as const;
-const DATABASE = { type: 'volume', source: 'data', target: '/var/lib/mysql', readOnly: false } as const;
-const FILES = { ...DATABASE, target: '/files' };
+const FILES = { type: 'volume', source: 'data', target: '/files', readOnly: false } as const;
 const replicas = (count: number) => ({ mode: { kind: 'replicated', replicas: count } }) as const;
 const running = (container: Partial<ContainerSpec>) => ({
   task: taskSpec({ container: { ...taskSpec().container, ...container } }),
@@ -72,7 +71,7 @@ describe('a stopped service', () => {
   );
 
   it('keeps its slots and its home', async () => {
-    await loops.create('db', { ...replicas(1), ...running({ mounts: [DATABASE] }) });
+    await loops.create('db', { ...replicas(1), ...running({ mounts: [FILES] }) });
     const before = loops.placed('db');
     await stop('db');
     await loops.create('other', replicas(5));
@@ -81,10 +80,14 @@ describe('a stopped service', () => {
     expect(loops.placed('db')).toEqual(before);
   });
 
-  it.each([DATABASE, { ...DATABASE, source: 'data-{{.Service.Name}}' }])(
+  it.each([FILES, { ...FILES, source: 'data-{{.Service.Name}}' }])(
     'gets no further replica on the database $source',
     async (mount) => {
       await loops.create('db', { ...replicas(1), ...running({ mounts: [mount] }) });
+      const name = mount.source.replace('{{.Service.Name}}', 'db');
+      loops.volumes.replace(where('db')[0] ?? '', [
+        { name, createdAt: 0, usedAt: 0, isDatabase: true, server: 'db' },
+      ]);
       await stop('db');
       await pass();
       await expect(loops.change('db', replicas(2))).rejects.toThrow('a further replica of db');
@@ -226,6 +229,12 @@ describe('a one-off command', () => {
     await loops.settle();
     return warnings.join();
   }
+  async function createDatabase(): Promise<void> {
+    await loops.create('db', { ...replicas(1), ...running({ mounts: [FILES] }) });
+    loops.volumes.replace(where('db')[0] ?? '', [
+      { name: 'data', createdAt: 0, usedAt: 0, isDatabase: true, server: 'db' },
+    ]);
+  }
   const isReadOnly = (name = 'db-run') => loops.running(name)[0]?.spec.container.mounts[0]?.readOnly;
 
   it('runs at the home of its data, and leaves no trace in that record', async () => {
@@ -256,33 +265,19 @@ describe('a one-off command', () => {
   });
 
   it('can only read a live database, and is refused if it is the server', async () => {
-    await loops.create('db', { ...replicas(1), ...running({ mounts: [DATABASE] }) });
-    await expect(run({ mounts: [DATABASE] })).rejects.toThrow('would be a second server');
-    expect(await run({ mounts: [DATABASE], args: ['mysqld'], image: 'newer:1' })).toContain(
-      'can only read it',
-    );
+    await createDatabase();
+    await expect(run({ mounts: [FILES] })).rejects.toThrow('would be a second server');
+    expect(await run({ mounts: [FILES], args: ['mysqld'], image: 'newer:1' })).toContain('can only read it');
     expect([where('db-run'), isReadOnly()]).toEqual([where('db'), true]);
   });
 
-  it('writes a stopped database, whose server and a second command then stay out', async () => {
-    await loops.create('db', { ...replicas(1), ...running({ mounts: [DATABASE] }) });
+  it('writes a stopped database, which a second command can then only read', async () => {
+    await createDatabase();
     const home = where('db');
     await stop('db');
-    await run({ mounts: [DATABASE], args: ['repair'] });
-    await run({ mounts: [DATABASE], args: ['look'] }, 'second');
+    await run({ mounts: [FILES], args: ['repair'] });
+    await run({ mounts: [FILES], args: ['look'] }, 'second');
     expect([where('db-run'), isReadOnly(), isReadOnly('second')]).toEqual([home, false, true]);
-    await start('db');
-    await pass();
-    expect(where('db')).toEqual([]);
-    expect(
-      loops
-        .tasks('db')
-        .map(({ status }) => status.error)
-        .join(),
-    ).toContain('skein service rm db-run');
-    await loops.api.removeService({ ref: 'db-run' }, CONTEXT);
-    await pass();
-    expect(where('db')).toEqual(home);
   });
 
   it('needs no client if it is detached and runs, and goes an hour after its end', async () => {

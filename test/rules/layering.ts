@@ -169,7 +169,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/logs': ['shared', 'manager/store'],
   'manager/figures': ['shared', 'manager/store'],
   'manager/history': ['shared', 'manager/overview/timeline.ts', 'manager/store'],
-  'manager/autoscaler': ['shared', 'manager/store'],
+  'manager/autoscaler': ['shared', 'manager/data/homes', 'manager/store'],
   'manager/control': [
     'shared',
     'manager/access/guarded_transaction.ts',

@@ -1,20 +1,14 @@
 // Keeps a task from starting while a task that it succeeds still writes its data on this node. The managers order the tasks
 // of one service. They cannot know of a removed service's task that is still stopping, or of one that is newer than a backup.
 import { isTerminal, type ContainerTask } from '../../shared/model/task.ts';
-import { SHARED_WRITES_LABEL } from '../../shared/model/volumes/volume.ts';
-import { dataUses, labelFlag } from '../../shared/task_data.ts';
+import { dataUses, unsharedWrites } from '../../shared/task_data.ts';
 
 /** @param others the node's tasks that may run. One that is no longer assigned has the desired state `remove`. */
 export function earlierWriter(
   task: ContainerTask,
   others: () => readonly ContainerTask[],
 ): ContainerTask | undefined {
-  const names = dataUses(task)
-    .filter(
-      ({ isWritten, labels }) =>
-        isWritten && !labelFlag(SHARED_WRITES_LABEL, labels, task.labels, task.spec.container.labels),
-    )
-    .map(({ name }) => name);
+  const names = unsharedWrites(task);
   const writesToo = (other: ContainerTask) =>
     dataUses(other).some(({ name, isWritten }) => isWritten && names.includes(name));
   return names.length === 0 ? undefined : others().find((other) => succeeds(task, other) && writesToo(other));

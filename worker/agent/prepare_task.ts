@@ -12,7 +12,6 @@ import type { AgentImages } from '../image/api.ts';
 import { platformWarnings } from '../image/platform.ts';
 import { parseRegistryAuth } from '../image/registry_auth.ts';
 import type { TaskPlane } from '../network/api.ts';
-import type { MountGuard } from '../runtime/api.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { resolveMounts } from '../runtime/spec_mounts.ts';
@@ -37,7 +36,6 @@ export interface PrepareDependencies {
   readonly images: AgentImages;
   readonly network: TaskPlane;
   readonly volumes: LocalVolumes;
-  readonly guardMounts?: MountGuard;
   readonly payloads: PayloadSource;
   readonly line: StartLine;
   readonly shared: SharedNetworks;
@@ -98,7 +96,6 @@ export async function prepareTask(
     ]);
     const lasting = withLastingVolumes(task, spec, image.config.volumes);
     const mounts = await resolveMounts(volumes, task.id, lasting, image.config.volumes, signal);
-    await dependencies.guardMounts?.(task.id, mounts);
     await noteVolumes(volumes, task, image.config.volumes);
     signal.throwIfAborted();
     const { defaultLogDriver } = runtime;

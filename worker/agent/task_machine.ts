@@ -11,13 +11,14 @@ import {
   taskStateRank,
   type TaskStatus,
 } from '../../shared/model/task.ts';
+import { sourceOf } from '../../shared/task_data.ts';
 
 /** What is under way now. The reported state says how far the task has come. */
 export type Stage =
   | 'idle'
   | 'preparing'
   | 'prepared'
-  /** Its data is checked for the last time, and gets its mark. */
+  /** It waits while another server has its database. Then its data is checked for the last time, and gets its mark. */
   | 'claiming'
   | 'starting'
   | 'checking'
@@ -99,6 +100,8 @@ export type TaskEvent =
   /** Its data is missing, older or another. An empty reason: the data is there now. */
   | { readonly kind: 'awaits-data'; readonly reason: string; readonly isPassing?: boolean }
   | { readonly kind: 'prepared'; readonly hasData?: boolean }
+  /** Another server has its database. */
+  | { readonly kind: 'held'; readonly reason: string; readonly isPassing: boolean }
   | { readonly kind: 'claimed' }
   | { readonly kind: 'started'; readonly checksHealth: boolean; readonly checksReadiness?: boolean }
   | ({ readonly kind: 'prepare-failed' | 'claim-failed' | 'start-failed' } & Failure)
@@ -177,6 +180,11 @@ export function desiredOnNode(task: ContainerTask): TaskState {
 /** True if a task with marks ends before its start. Its report names no container, so that the leader makes no home for it. */
 export function endsUnstarted({ data, status }: Task, state: TaskState): boolean {
   return data !== undefined && isTerminal(state) && taskStateRank(status.state) < taskStateRank('starting');
+}
+
+/** A folder of the system, such as one in /tmp, gets no home. But two servers could still meet there. */
+export function claimsData({ spec }: ContainerTask): boolean {
+  return spec.container.mounts.some((mount) => mount.type === 'bind' || sourceOf(mount) !== undefined);
 }
 
 export function newMachine(state: TaskState, desired: TaskState, terms: EndTerms): TaskMachine {

@@ -21,19 +21,19 @@ import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import type { AttachRequest } from '../network/api.ts';
 import type { ContainerInfo } from '../runtime/api.ts';
 import { holdVolumes } from '../runtime/spec_mounts.ts';
+import type { ServerGuard } from '../volume/databases/server_guard.ts';
 import { dataUserOf } from '../volume/marks/kept.ts';
 import { type AssignmentDelta, type AssignmentSet, EMPTY_SET } from './assignment_set.ts';
 import { earlierWriter } from './earlier_writers.ts';
 import { untilNoneRuns } from './running_tasks.ts';
 import { keepVolumes } from './stack_data.ts';
-import { refuseSecondServer } from './same_files.ts';
 import { isGuest, SharedNetworks } from './shared_networks.ts';
 import { StartLine } from './start_line.ts';
 import type { TaskDatabase } from './task_database.ts';
 import { expandSpec } from '../../shared/task_template.ts';
 import { attachRequest } from './task_container.ts';
 import { type RunnerDependencies, TaskRunner } from './task_runner.ts';
-import { desiredOnNode, endTermsOf, newMachine, type TaskMachine } from './task_machine.ts';
+import { claimsData, desiredOnNode, endTermsOf, newMachine, type TaskMachine } from './task_machine.ts';
 import { wasUnhealthy } from './task_step.ts';
 
 /** How long a node that leaves or shuts down waits for its tasks to end. Usual grace periods are shorter. */
@@ -51,8 +51,9 @@ const EXIT_UNKNOWN = 137;
 
 export type TaskManagerDependencies = Omit<
   RunnerDependencies,
-  'payloads' | 'line' | 'shared' | 'onStatus' | 'onForgotten' | 'awaitData'
+  'payloads' | 'line' | 'shared' | 'onStatus' | 'onForgotten' | 'awaitData' | 'awaitTurn'
 > & {
+  readonly servers: Pick<ServerGuard, 'awaitTurn'>;
   readonly database: TaskDatabase;
 };
 
@@ -248,6 +249,7 @@ export class TaskManager implements Startable {
     const begin = {
       ...newMachine(state, desiredOnNode(task), endTermsOf(task)),
       isReady: !task.status.unready,
+      hasData: claimsData(task),
     };
     const at = (stage: TaskMachine['stage']): TaskRunner => this.addRunner(task, { ...begin, stage });
     if (isTerminal(state)) {
@@ -289,10 +291,13 @@ export class TaskManager implements Startable {
           config: (id) => this.assignments.configs.get(id),
           arrival: (spec, signal) => this.awaitPayloads(spec, signal),
         },
-        awaitData: async (prepared, signal) => {
-          await this.awaitData(prepared, signal);
-          await refuseSecondServer(this.dependencies.volumes, prepared, this.list());
-        },
+        awaitData: (prepared, signal) => this.awaitData(prepared, signal),
+        awaitTurn: (id, wait) =>
+          this.dependencies.servers.awaitTurn(id, {
+            ...wait,
+            tasks: () => this.asDesired(),
+            endTask: (old) => this.runners.get(old)?.shutDown(),
+          }),
         onStatus: (changed) => this.noteStatus(changed),
         onForgotten: (id) => this.noteForgotten(id),
       },
@@ -314,11 +319,14 @@ export class TaskManager implements Startable {
     );
   }
 
+  /** A task that is no longer assigned has the desired state `remove` here. */
+  private asDesired(): readonly ContainerTask[] {
+    return [...this.runners.values()].map(({ task, desiredState }) => ({ ...task, desiredState }));
+  }
+
   private async awaitData(task: ContainerTask, signal: AbortSignal): Promise<void> {
     const started = () =>
-      [...this.runners.values()]
-        .filter(({ task: { status } }) => status.state === 'starting' || status.state === 'running')
-        .map((runner) => ({ ...runner.task, desiredState: runner.desiredState }));
+      this.asDesired().filter(({ status }) => status.state === 'starting' || status.state === 'running');
     const writer = earlierWriter(task, started);
     if (writer === undefined) {
       return;

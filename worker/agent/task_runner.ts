@@ -17,7 +17,8 @@ import {
 } from '../../shared/model/task.ts';
 import { type HealthSettings, healthSettings } from '../runtime/health/health_check.ts';
 import { monitorHealth } from '../runtime/health/health_monitor.ts';
-import { dataUserOf, hasData } from '../volume/marks/kept.ts';
+import type { Turn } from '../volume/databases/server_guard.ts';
+import { dataUserOf } from '../volume/marks/kept.ts';
 import { detachTask, type EndDependencies, finishTask, releaseTask, shutTask } from './end_task.ts';
 import { keepsData } from './stack_data.ts';
 import { type PrepareDependencies, prepareTask } from './prepare_task.ts';
@@ -25,6 +26,7 @@ import { GUESTS_LIMIT_MS } from './shared_networks.ts';
 import { TaskEvents } from './task_events.ts';
 import { runPostStart, runPreStop } from './task_hooks.ts';
 import {
+  claimsData,
   desiredOnNode,
   endsUnstarted,
   endTermsOf,
@@ -42,6 +44,8 @@ export interface RunnerDependencies extends PrepareDependencies, EndDependencies
   readonly onForgotten: (taskId: string) => void;
   /** Resolves when no task before this one writes its data any more. */
   readonly awaitData: (task: ContainerTask, signal: AbortSignal) => Promise<void>;
+  /** Resolves when the task is no second server for a database. */
+  readonly awaitTurn: (taskId: string, wait: Pick<Turn, 'onWait' | 'signal'>) => Promise<void>;
 }
 
 export class TaskRunner {
@@ -208,7 +212,7 @@ export class TaskRunner {
         this.timer = dependencies.clock.after(action.afterMs, () => this.dispatch({ kind: action.event }));
         break;
       case 'prepare':
-        this.work(this.prepare(), { kind: 'prepared', hasData: hasData(this.current) }, (failure) => ({
+        this.work(this.prepare(), { kind: 'prepared', hasData: claimsData(this.current) }, (failure) => ({
           kind: 'prepare-failed',
           ...failure,
         }));
@@ -274,7 +278,11 @@ export class TaskRunner {
   }
 
   private async claim(): Promise<void> {
-    const { marks, node } = this.dependencies;
+    const { marks, node, awaitTurn } = this.dependencies;
+    await awaitTurn(this.current.id, {
+      onWait: (reason, isPassing) => this.dispatch({ kind: 'held', reason, isPassing }),
+      signal: this.preparing.signal,
+    });
     await marks.claim(dataUserOf(this.current, node()));
   }
 

@@ -9,7 +9,7 @@ import {
   type TaskStatus,
   UNHEALTHY_ERROR,
 } from '../../shared/model/task.ts';
-import { WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
+import { DATA_IN_USE, WAITS_FOR_DATA } from '../../shared/model/volumes/volume.ts';
 import type {
   Failure,
   Report,
@@ -63,6 +63,7 @@ const AWAITED_IN: Partial<Record<TaskEvent['kind'], readonly Stage[]>> = {
   'awaits-data': ['preparing'],
   prepared: ['preparing'],
   'prepare-failed': ['preparing'],
+  held: ['claiming'],
   claimed: ['claiming'],
   'claim-failed': ['claiming'],
   started: ['starting'],
@@ -108,6 +109,13 @@ export function step(machine: TaskMachine, event: TaskEvent): Step {
       };
     case 'prepared':
       return afterPrepare({ ...machine, hasData: event.hasData === true });
+    case 'held': {
+      const errorCode = event.isPassing ? PASSING_WAIT : DATA_IN_USE;
+      return {
+        machine,
+        actions: [{ kind: 'report', state: 'ready', message: 'prepared', error: event.reason, errorCode }],
+      };
+    }
     case 'claimed':
       return wantsEnd(machine) ? finish(machine, SHUTDOWN) : start(machine);
     case 'prepare-failed':
@@ -199,6 +207,7 @@ function steer(machine: TaskMachine): Step {
     case 'idle':
       return end ? finish(machine, SHUTDOWN) : begin(machine);
     case 'preparing':
+    case 'claiming':
       return end ? { machine, actions: [{ kind: 'abort-prepare' }] } : stay(machine);
     case 'prepared':
       return end ? finish(machine, SHUTDOWN) : startIfWanted(machine);

@@ -165,5 +165,5 @@ export interface ExecResult {
   readonly timedOut: boolean;
 }
 
-/** Asked before a container is made. @throws SkeinError if it must not write these mounts now */
+/** Asked before a plain container is made. @throws SkeinError if it must not write these mounts now */
 export type MountGuard = (id: Id, mounts: readonly HostMount[]) => Promise<void>;

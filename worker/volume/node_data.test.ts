@@ -33,6 +33,7 @@ it('tells of each named volume and written path whether it is data of this node'
   const never = () => () => undefined;
   const data = new NodeData({
     clock: new VirtualClock(),
+    databases: { verdicts: async () => () => ({}), onChange: never, wake: () => undefined },
     volumes: { holdersOf: () => [], list: async () => volumes, onChange: never },
     tasks: { list: () => [writer], get: () => writer, onStatus: never },
   });

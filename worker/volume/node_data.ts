@@ -13,16 +13,19 @@ import { isTerminal, type Task } from '../../shared/model/task.ts';
 import { isFolder } from '../../shared/model/volumes/volume.ts';
 import { planOf, pluginOf, storageOfPlan } from '../../shared/model/volumes/volume_options.ts';
 import { optionsDigest } from '../../shared/options_digest.ts';
+import { cleanTarget } from '../../shared/mount_target.ts';
 import type { StatusUpdate } from '../../shared/protocol/dispatcher.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from './api.ts';
-import { DatabaseWatch } from './databases.ts';
+import type { DatabaseWatch } from './databases/database_watch.ts';
+import { FileWatch } from './file_watch.ts';
 import { hasEntries, storageAt } from './folder_facts.ts';
 import type { LocalVolumes } from './local_volumes.ts';
 import { unlistedMount } from './unlisted_mount.ts';
 
 export interface NodeDataDependencies {
   readonly clock: Clock;
+  readonly databases: Pick<DatabaseWatch, 'verdicts' | 'onChange' | 'wake'>;
   readonly volumes: Pick<LocalVolumes, 'list' | 'onChange' | 'holdersOf'>;
   readonly tasks: {
     list(): readonly Task[];
@@ -35,36 +38,44 @@ export class NodeData {
   private readonly dependencies: NodeDataDependencies;
   private readonly listeners = new Set<() => void>();
   private readonly found = new Map<string, Storage>();
-  private readonly databases: DatabaseWatch;
+  private readonly files: FileWatch;
   private isExamining = false;
   private isStale = true;
 
   constructor(dependencies: NodeDataDependencies) {
     this.dependencies = dependencies;
-    this.databases = new DatabaseWatch({ clock: dependencies.clock, onChange: () => this.tellListeners() });
+    this.files = new FileWatch({ clock: dependencies.clock, onChange: () => this.tellListeners() });
   }
 
   /** Folders first, then the volumes that were used last. */
   async dataVolumes(): Promise<readonly NodeVolume[]> {
-    const { volumes, tasks } = this.dependencies;
+    const { volumes, tasks, databases } = this.dependencies;
     const named = (await volumes.list()).filter(({ labels }) => !(ANONYMOUS_LABEL in labels));
     const live = tasks.list().filter(({ status }) => !isTerminal(status.state));
     const folders = [...new Set(live.flatMap(foldersOf))];
     void this.examine(new Set([...folders, ...named.flatMap((volume) => boundPath(volume) ?? [])]));
+    const verdictOn = await databases.verdicts();
     const data = [
       ...folders.flatMap((name) => {
         const storage = this.found.get(name);
-        return storage === undefined ? [] : [told({ name, createdAt: 0, usedAt: 0 }, storage)];
+        const binders = named.filter((volume) => cleanTarget(boundPath(volume) ?? '') === name);
+        const verdict = verdictOn(
+          (path) => path === name || binders.some((volume) => isMountOf(volume, path)),
+        );
+        return storage === undefined
+          ? []
+          : [{ ...told({ name, createdAt: 0, usedAt: 0 }, storage), ...verdict }];
       }),
       ...named
         .sort((a, b) => b.usedAt - a.usedAt)
         .map((volume) => ({
           ...told(volume, this.storageOf(volume)),
           ...pluginFacts(volume),
+          ...verdictOn((path) => isMountOf(volume, path)),
           ...unlistedMount(volume, volumes, live),
         })),
     ].slice(0, MAX_TOLD_VOLUMES);
-    return this.databases.describe(data, named, live);
+    return this.files.describe(data, named, live);
   }
 
   /** @param name a path, or the name of a volume */
@@ -84,7 +95,7 @@ export class NodeData {
   }
 
   onChange(listener: (isUrgent?: boolean) => void): () => void {
-    const { volumes, tasks } = this.dependencies;
+    const { volumes, tasks, databases } = this.dependencies;
     const changed = (isUrgent = false) => {
       this.isStale = true;
       listener(isUrgent);
@@ -92,16 +103,21 @@ export class NodeData {
     const stopVolumes = volumes.onChange(changed);
     const stopTasks = tasks.onStatus(({ taskId, status }) => {
       const task = status.state === 'starting' ? tasks.get(taskId) : undefined;
+      if (task !== undefined) {
+        databases.wake();
+      }
       if (task !== undefined && foldersOf(task).length > 0) {
         changed();
       }
     });
+    const stopDatabases = databases.onChange(() => listener(true));
     this.listeners.add(listener);
     return () => {
       stopVolumes();
       stopTasks();
       this.listeners.delete(listener);
-      this.databases.stop();
+      stopDatabases();
+      this.files.stop();
     };
   }
 
@@ -145,6 +161,13 @@ async function findingAt(path: string): Promise<PathFinding> {
     dataId: hasData ? await folderId(path) : '',
     ...(storage === 'local' && !hasData && { isEmptyFolder: true }),
   };
+}
+
+/** True for the volume's files, and for a subpath of them. */
+export function isMountOf({ mountpoint }: LocalVolume, path: string): boolean {
+  return (
+    path.startsWith(mountpoint) && (path.length === mountpoint.length || path[mountpoint.length] === '/')
+  );
 }
 
 async function folderId(path: string): Promise<string> {

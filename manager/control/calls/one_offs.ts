@@ -7,10 +7,12 @@ import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
-import { sourceOf } from '../../../shared/task_data.ts';
+import { isSameProgram } from '../../../shared/server_command.ts';
+import { type DataUse, dataUses, nameFor, sourceOf, unsharedWrites } from '../../../shared/task_data.ts';
 import { nextTask } from '../../data/homes/next_task.ts';
-import { rivalsOf, writtenData } from '../../data/homes/one_server.ts';
-import { isSameCommand } from '../../data/homes/programs.ts';
+import { databaseOf, programOf, writersOf } from '../../data/homes/databases.ts';
+import { wantsToRun } from '../../data/homes/one_server.ts';
+import { isOnNode } from '../../data/homes/records.ts';
 import type { HomeSources } from '../../data/homes/whereabouts.ts';
 import type { ReadView } from '../../store/api.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';
@@ -38,29 +40,41 @@ export function completeOneOff(sources: HomeSources, decided: Decided): Decided 
   }
   const service = withImageOfBlueprint(sources.view, decided.service);
   const { spec } = service;
-  const seeker = { ...sources, task: nextTask(sources.view, service, 1), service: spec, changed: service };
+  const task = nextTask(sources.view, service, 1);
   const guarded = new Set<string | undefined>();
   const warnings = [...decided.warnings];
-  for (const data of writtenData(seeker).filter(({ isDatabase }) => isDatabase)) {
-    const server = rivalsOf(seeker, data)[0]?.service.spec;
+  for (const data of dataUses(task).filter(({ name }) => unsharedWrites(task).includes(name))) {
+    const server = holderOf(sources, data);
     if (server === undefined) {
       continue;
     }
     const fact = `${dataText(data.name)} is the database of ${server.name}`;
-    if (isSameCommand(spec.task.container, server.task.container)) {
+    if (isSameProgram(programOf(spec.task.container), programOf(server.task.container))) {
       throw secondServer(
         `${fact}, and this would be a second server for it: give another command, or stop the first`,
       );
     }
     warnings.push(`${fact}, so this command can only read it`);
-    for (const source of data.sources) {
-      guarded.add(source);
-    }
+    guarded.add(data.name);
   }
   const mounts = spec.task.container.mounts.map((mount) =>
-    guarded.has(sourceOf(mount)?.name) ? { ...mount, readOnly: true } : mount,
+    guarded.has(nameFor(task, sourceOf(mount)?.name ?? '')) ? { ...mount, readOnly: true } : mount,
   );
   return { service: withContainer(service, { mounts }), warnings };
+}
+
+/** The server of a database while it may run, or an earlier command that writes it. */
+function holderOf(sources: HomeSources, data: DataUse): ServiceSpec | undefined {
+  const { view } = sources;
+  const database = databaseOf(sources, data);
+  if (database === undefined) {
+    return undefined;
+  }
+  const servers = database.servers.flatMap((name) => view.byName('service', name));
+  const commands = writersOf(view, data.name).filter(({ spec }) => isOneOff(spec));
+  return [...servers, ...commands].find(
+    ({ id, spec }) => wantsToRun(spec) || view.tasksByService(id).some(isOnNode),
+  )?.spec;
 }
 
 /** No client can read the service's login, and a tag may have moved since the deploy. */

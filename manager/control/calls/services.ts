@@ -16,7 +16,7 @@ import type {
 } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import { sourceOf } from '../../../shared/task_data.ts';
-import { judgeServers } from '../../data/homes/second_server.ts';
+import { judgeServers } from '../../data/homes/one_server.ts';
 import { checkHomes, withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../data/homes/lasting.ts';
 import { inheritHomes } from '../../data/homes/settle.ts';

@@ -14,7 +14,7 @@ import { homeClaims } from '../homes/claims.ts';
 import { globalServers } from '../homes/global_servers.ts';
 import { departuresFrom } from '../homes/held_data.ts';
 import { copyOn, isCopyRecord } from '../homes/records.ts';
-import { storedSharings } from '../homes/second_server.ts';
+import { splitsOf } from '../homes/one_server.ts';
 import { mirrorOn } from '../homes/spares.ts';
 import { mirrorFacts } from '../mirrors/overview.ts';
 import { mirrorOf } from '../homes/mirror_records.ts';
@@ -72,7 +72,7 @@ export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<D
 function* sharingByName(sources: HomeSources): Sliced<Map<string, readonly string[]>> {
   const texts = new Map<string, readonly string[]>();
   yield* visited([...sources.view.all('service')], (service) => {
-    for (const { name, text } of storedSharings(sources, service)) {
+    for (const { name, text } of splitsOf(sources.view, service)) {
       texts.set(name, [...(texts.get(name) ?? []), text].slice(0, MAX_SHARINGS));
     }
   });

@@ -11,15 +11,15 @@ import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { isSameMark, type MarkOrder } from '../../../shared/model/volumes/mark.ts';
-import { type Copy, isFolder, waitsForData } from '../../../shared/model/volumes/volume.ts';
+import { type Copy, DATA_IN_USE, isFolder, waitsForData } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import type { ReadView, Store, StoreChange } from '../../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import { inBatches } from '../../store/commit/weight.ts';
 import { homeClaims, isScalingDown } from './claims.ts';
-import { withDatabase } from './one_server.ts';
 import { withLastUses } from './held_data.ts';
+import { passSharedLabel, withDatabase } from './databases.ts';
 import { adoptLasting } from './lasting.ts';
 import { nextTasks } from './next_task.ts';
 import { changeHome, noRecord } from './change_home.ts';
@@ -118,6 +118,7 @@ export class HomeKeeper implements Startable {
     }
     await adoptLasting(store, places, nodeId);
     await keepTasks(store, places, nodeId);
+    await passSharedLabel(store, nodeId);
     if (former.some(({ isThere }) => isThere === undefined)) {
       return store.now() + ANSWER_WAIT_MS;
     }
@@ -309,6 +310,7 @@ function affectedBy({ view, places }: HomeSources, change: StoreChange): readonl
       const hasTurned =
         before !== undefined &&
         (waitsForData(before) !== waitsForData(change.object) ||
+          change.object.status.errorCode === DATA_IN_USE ||
           (isOnNode(before) && !isOnNode(change.object)));
       const isDropped =
         desiredState === 'remove' && change.action === 'update' && change.previous.desiredState !== 'remove';

@@ -1,296 +1,244 @@
-// One database, one server. Finds the first copy of a program that a task would run beside, on the same files or on an
-// empty twin of them. The scheduler, the control API and the doctor ask here, through second_server.ts. Pure.
-import { isOneOff, ONE_OFF_LABEL } from '../../../shared/api/one_off.ts';
+// What the managers do about second servers. The node is the guard (worker/volume/databases), so this covers only what no
+// node can see: a replica that begins empty elsewhere, a file server, and a node of 1.2.0. Pure.
+import { isOneOff } from '../../../shared/api/one_off.ts';
 import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
 import { isImageVolume } from '../../../shared/image_volumes.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
-import type { Mount } from '../../../shared/model/container.ts';
 import { isJob } from '../../../shared/model/job.ts';
-import type { Id } from '../../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import { containerSpecOf } from '../../../shared/model/task_spec.ts';
-import type { NodeVolume } from '../../../shared/model/volumes/node_volumes.ts';
-import { type Copy, SHARED_WRITES_LABEL, type Writer } from '../../../shared/model/volumes/volume.ts';
-import { type DataUse, dataUses, nameFor, sourceOf } from '../../../shared/task_data.ts';
+import { type Copy, dataText, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
+import {
+  hasOnlyFlags,
+  isSameImage,
+  isSameProgram,
+  type Program,
+  serverKind,
+} from '../../../shared/server_command.ts';
+import { type DataUse, dataUses, nameFor, unsharedWrites } from '../../../shared/task_data.ts';
 import type { ReadView } from '../../store/api.ts';
 import { isOnDownNode } from '../../store/lost_task.ts';
-import { flagOf, isSingle } from './claims.ts';
-import { managersKnowMarks } from './marks.ts';
-import {
-  hasOwnCommand,
-  isDatabaseTarget,
-  isSameCommand,
-  isKnownServer,
-  isSameImage,
-  mayBeServer,
-} from './programs.ts';
-import { copiesOf, copyOn, hasStarted, isOnNode, writerOf } from './records.ts';
+import { isSingle } from './claims.ts';
+import { type Database, databaseOf, programOf, writersOf } from './databases.ts';
 import { nextTask } from './next_task.ts';
-import { allows, constraintsOf, type Seeker, type Site, siteOf } from './whereabouts.ts';
+import { copiesOf, hasStarted, isOnNode, usersOn, writerOf } from './records.ts';
+import { allows, type HomeSources, siteOf } from './whereabouts.ts';
 
-/** Data that a task writes, and may not share. */
-export interface Written extends DataUse {
-  readonly isDatabase: boolean;
-  /** The records of its homes, planned or in use. */
-  readonly homes: readonly Copy[];
-  /** As the spec has them, with placeholders. */
-  readonly sources: readonly string[];
-}
+const LABEL = `the label ${SHARED_WRITES_LABEL}=true`;
 
-/** Another service with the same program and the same data. */
-export interface Rival {
-  readonly service: Service;
-  /** Its tasks that have a node and write the data. */
-  readonly tasks: readonly Task[];
-  /** Its spec asks for such a task. */
-  readonly willWrite: boolean;
-  /** The home names it as a writer, and not the task that asks. It keeps its place between two tasks. */
-  readonly isOwner: boolean;
-  /** The home of its database, if the constraints of the task that asks exclude it. That task would begin empty. */
-  readonly excludedHome?: Copy;
-}
-
-/** The record keeps what the node has seen, because the rule must also hold while that node is down. */
-export function withDatabase(view: ReadView, copy: Copy, { isDatabase }: NodeVolume): Copy {
-  const { isDatabase: _, ...rest } = copy;
-  if (isDatabase === undefined || !managersKnowMarks(view)) {
-    return copy;
-  }
-  return isDatabase ? { ...rest, isDatabase } : rest;
-}
-
-export function writtenData({ view, places, task, service }: Seeker): readonly Written[] {
-  const container = containerSpecOf(task);
-  return dataUses(task)
-    .filter((use) => use.isWritten && flagOf(SHARED_WRITES_LABEL, use, service) !== true)
-    .map((use) => {
-      const { name } = use;
-      const mounts = container.mounts.filter((mount) => isMountOf(task, mount, name));
-      const homes = copiesOf(view, name).filter(
-        ({ state, storage }) => state !== 'left' && storage !== 'none',
-      );
-      const isDatabase =
-        homes.some((home) => home.isDatabase) ||
-        mounts.some(({ target }) => isDatabaseTarget(container, target)) ||
-        [...places.nodesWith(name)].some((nodeId) => places.get(nodeId, name)?.isDatabase);
-      const sources = mounts.map((mount) => sourceOf(mount)?.name ?? name);
-      return { ...use, isDatabase, homes, sources };
-    });
+export interface Verdict {
+  readonly warnings: readonly string[];
+  readonly refusal?: {
+    readonly text: string;
+    /** The first server, if it is of the same stack. A deploy may be about to remove it. Else empty. */
+    readonly rival: string;
+  };
 }
 
 /**
- * The home that the data got from a single replica, if the service has several or is global. Whether a cluster began with
- * several is a fact of its data, so it does not depend on the service's name.
+ * Judges only what a command adds, so a stored service can always be updated.
+ * @param service as it will be stored
  */
-export function outgrownHome(seeker: Seeker, data: Written): Copy | undefined {
-  const { view, task, service } = seeker;
-  if (isJob(service.mode) || isSingle(service) || data.isPerSlot) {
+export function judgeServers(sources: HomeSources, service: Service): Verdict {
+  const { view } = sources;
+  const { spec } = service;
+  const stored = view.get('service', service.id);
+  const grows = tasksOf(spec) > tasksOf(stored?.spec);
+  const growth = grows ? growthRefusal(sources, service) : undefined;
+  if (growth !== undefined) {
+    return { warnings: [], refusal: { text: growth, rival: '' } };
+  }
+  const hadSplit = stored !== undefined && splitsOf(view, stored).length > 0;
+  const warnings = grows || !hadSplit ? splitsOf(view, service).map(({ text }) => text) : [];
+  const written = stored === undefined ? [] : unsharedWrites(nextTask(view, stored, 1));
+  const task = nextTask(view, service, 1);
+  const mayStart = tasksOf(spec) > 0 && !isOneOff(spec);
+  for (const use of mayStart ? guardedUses(task).filter(({ name }) => !written.includes(name)) : []) {
+    const database = databaseOf(sources, use);
+    const first = unguardedServer(view, task, use, database);
+    if (first !== undefined) {
+      const rival = isSameStack(spec, first) ? first.name : '';
+      return { warnings, refusal: { text: secondServerText(use, first.name, spec.name), rival } };
+    }
+    warnings.push(...twinWarnings(view, service, use, database));
+  }
+  return { warnings };
+}
+
+/** Why a service with several replicas would have second servers. Undefined if it would not. */
+export function growthRefusal(sources: HomeSources, service: Service): string | undefined {
+  const { view } = sources;
+  const { spec } = service;
+  if (isJob(spec.mode) || isSingle(spec)) {
     return undefined;
   }
-  const isGlobal = service.mode.kind === 'global';
-  const [own] = ownHomes(task, data).filter(({ state }) => state === 'home' || !isGlobal);
-  const home = own ?? data.homes.find((one) => one.state === 'home' && wasOfOneServer(seeker, data, one));
-  const staysAtHome = () => allowedSites(view, service).every(({ nodeId }) => nodeId === home?.nodeId);
-  return home === undefined || (isGlobal && staysAtHome()) ? undefined : home;
-}
-
-/** For a home that other services have written. A sidecar or a job also gives one to the copy of a cluster's member. */
-function wasOfOneServer(seeker: Seeker, data: Written, home: Copy): boolean {
-  const { view, places, task } = seeker;
-  const hasOtherMember = [...places.nodesWith(data.name)].some(
-    (nodeId) => places.get(nodeId, data.name)?.isDatabase && copyOn(view, data.name, nodeId) === undefined,
-  );
-  const wasServer = ({ service: name }: Writer) => {
-    const [service] = view.byName('service', name);
-    // Nobody knows the program of a service that is gone.
-    if (service === undefined) {
-      return !hasOtherMember;
+  const task = nextTask(view, service, 1);
+  const use = guardedUses(task).find((one) => {
+    const database = databaseOf(sources, one);
+    if (!database?.servers.includes(spec.name) || (one.isPerSlot && !isLoneImageVolume(view, task, one))) {
+      return false;
     }
-    const rival = isSameProgram(seeker, service.spec, data) ? asRival(seeker, service, data) : undefined;
-    return rival !== undefined && !runsApart(seeker, rival, data);
-  };
-  const ranElsewhere = (other: Task) =>
-    other.nodeId !== home.nodeId && hasStarted(other) && writing(other, data.name) !== undefined;
-  return home.writers.some(wasServer) && !view.tasksByService(task.serviceId).some(ranElsewhere);
+    // Without a home, the service began with several replicas, as a cluster does.
+    return database.isShared || (ownHome(view, spec, one) !== undefined && !keepsApart(spec));
+  });
+  return use && growthText(use, spec, view.get('service', service.id) !== undefined);
 }
 
-/**
- * True if the data is an image's `VOLUME` that only the task's slot has had. Its name has the slot, but no person chose
- * that. So the volume of the next slot would be an empty twin.
- */
-export function isLoneImageVolume({ view, task }: Seeker, data: Written): boolean {
-  const mount = containerSpecOf(task).mounts.find(
-    (one) => isImageVolume(one) && isMountOf(task, one, data.name),
-  );
-  const twin = mount && nameFor({ ...task, slot: task.slot + 1 }, mount.source);
-  return twin !== undefined && ownHomes(task, data).length > 0 && copiesOf(view, twin).length === 0;
+/** Why the task must not get a node now. No command was there to refuse it, as for a service that 1.2.0 has stored. */
+export function serverHold(sources: HomeSources, task: Task): string | undefined {
+  const { view } = sources;
+  const spec = view.get('service', task.serviceId)?.spec;
+  // The service may have got the label after the task was made.
+  for (const use of guardedUses({ ...task, labels: spec?.labels ?? {} })) {
+    const database = databaseOf(sources, use);
+    if (spec === undefined || database === undefined) {
+      continue;
+    }
+    const home = database.servers.includes(spec.name) ? ownHome(view, spec, use) : undefined;
+    const isFurther = home !== undefined && writerOf(home, spec.name)?.slot !== task.slot;
+    const mayBeHeld = isFurther && !isJob(spec.mode) && !isSingle(spec) && !keepsApart(spec);
+    if (mayBeHeld && !view.tasksBySlot(task.serviceId, task.slot).some(hasStarted)) {
+      return `waits, because ${growthText(use, spec, true)}`;
+    }
+    const first =
+      unguardedServer(view, task, use, database)?.name ?? unguardedTask(view, task, use, database);
+    if (first !== undefined) {
+      return `waits, because ${first === spec.name ? growthText(use, spec, true) : secondServerText(use, first, spec.name)}`;
+    }
+  }
+  return undefined;
 }
 
-/** Another replica of the task's service that has a place at its home. */
-export function siblingAtHome({ view, task }: Seeker, data: Written): Task | undefined {
-  return ownHomes(task, data)
-    .flatMap(({ nodeId }) => view.tasksByNode(nodeId))
-    .filter((other) => other.serviceId === task.serviceId && other.slot !== task.slot)
-    .find((other) => mayWrite(view, other, data.name));
-}
-
-/** A task of a removed service that has not ended yet. A service that was renamed leaves one. */
-export function predecessor({ view, task }: Seeker, { name, homes }: Written): Task | undefined {
-  return homes
-    .flatMap(({ nodeId }) => view.tasksByNode(nodeId))
-    .filter(({ serviceId }) => serviceId !== task.serviceId && view.get('service', serviceId) === undefined)
-    .find((other) => !isOnDownNode(view, other) && mayWrite(view, other, name));
-}
-
-export function rivalsOf(seeker: Seeker, data: Written): readonly Rival[] {
-  return otherWriters(seeker, data, (other) => isSameProgram(seeker, other, data));
-}
-
-/** Services of another image that write a database. Their specs do not tell whether they are servers or sidecars. */
-export function suspectsOf(seeker: Seeker, data: Written): readonly Rival[] {
-  const looksLikeServer = ({ mode, task: { container } }: ServiceSpec) => {
-    const mounts = container.mounts.filter((mount) => isMountOf(seeker.task, mount, data.name));
-    const targets = mounts.map(({ target }) => target);
-    return !isJob(mode) && mayBeServer(container, targets);
-  };
-  return data.isDatabase && looksLikeServer(seeker.service)
-    ? otherWriters(seeker, data, (other) => looksLikeServer(other) && !isSameProgram(seeker, other, data))
-    : [];
-}
-
-function otherWriters(
-  seeker: Seeker,
-  data: Written,
-  counts: (other: ServiceSpec) => boolean,
-): readonly Rival[] {
-  const { view, task } = seeker;
-  if (!data.isDatabase && data.homes.length === 0) {
+/** The data that has a home from a single replica, and of which further replicas get an empty copy on other nodes. */
+export function splitsOf(view: ReadView, service: Service): readonly { name: string; text: string }[] {
+  const { spec } = service;
+  if (isJob(spec.mode) || isSingle(spec) || isStoppedByUser(spec)) {
     return [];
   }
-  const recorded = data.homes.flatMap(({ writers }) => writers);
-  const services = [
-    ...[data.name, ...data.sources].flatMap((name) => view.servicesByData(name)),
-    ...recorded.flatMap(({ service }) => view.byName('service', service)),
-  ];
-  const rivals: Rival[] = [];
-  for (const service of new Map(services.map((one) => [one.id, one])).values()) {
-    const isCandidate = service.id !== task.serviceId && counts(service.spec);
-    const rival = isCandidate ? asRival(seeker, service, data) : undefined;
-    const matters = rival !== undefined && (rival.willWrite || rival.isOwner || rival.tasks.length > 0);
-    if (matters && !runsApart(seeker, rival, data)) {
-      rivals.push(rival);
+  const constraints = spec.task.placement?.constraints ?? [];
+  const splits = [];
+  for (const use of guardedUses(nextTask(view, service, 1)).filter(({ isPerSlot }) => !isPerSlot)) {
+    const home = ownHome(view, spec, use);
+    const isElsewhere = ({ id }: { id: string }) =>
+      id !== home?.nodeId && allows(view, constraints, siteOf(view, id));
+    if (home !== undefined && [...view.all('node')].some(isElsewhere)) {
+      const ways = home.isDatabase
+        ? `Keep one replica. If the replicas form a cluster, set ${LABEL}`
+        : `Keep one replica, constrain them to ${home.hostname}, or use shared storage. If that is meant, set ${LABEL}`;
+      const fact = `${dataText(use.name)} is on ${home.hostname}, so the replicas of ${spec.name} on other nodes write a separate copy that begins empty`;
+      splits.push({ name: use.name, text: `${fact}. ${ways}` });
     }
   }
-  return rivals;
+  return splits;
 }
 
 /** False for a job, which ends by itself, and for a service that is stopped or at 0 replicas. */
 export function wantsToRun(spec: ServiceSpec): boolean {
-  const { mode } = spec;
-  return (
-    !isStoppedByUser(spec) && (mode.kind === 'global' || (mode.kind === 'replicated' && mode.replicas > 0))
-  );
+  return !isStoppedByUser(spec) && !isJob(spec.mode) && tasksOf(spec) > 0;
 }
 
-/** Undefined if the label of the service lets others write too. */
-function asRival({ view, task }: Seeker, service: Service, data: Written): Rival | undefined {
-  const { spec } = service;
-  const use = writing(nextTask(view, service, task.slot), data.name);
-  if (use !== undefined && flagOf(SHARED_WRITES_LABEL, use, spec) === true) {
+/** One file was deployed under two names. The services of one stack share their data by design. */
+function twinWarnings(
+  view: ReadView,
+  { id, spec }: Service,
+  use: DataUse,
+  database?: Database,
+): readonly string[] {
+  const twin = writersOf(view, use.name)
+    .filter((other) => other.id !== id && wantsToRun(other.spec) && !isSameStack(spec, other.spec))
+    .find((other) =>
+      isSameProgram(programOf(spec.task.container), programOf(other.spec.task.container)),
+    )?.spec;
+  if (twin === undefined) {
+    return [];
+  }
+  return database?.servers.includes(twin.name)
+    ? [`its task will wait, because ${secondServerText(use, twin.name, spec.name)}`]
+    : [
+        `${twin.name} has the same image and command, and also writes ${dataText(use.name)}. If that is not meant, remove one of them or give it other data`,
+      ];
+}
+
+/** The service that serves the database, where no node would keep this task from it. */
+function unguardedServer(
+  view: ReadView,
+  task: Task,
+  use: DataUse,
+  database?: Database,
+): ServiceSpec | undefined {
+  if (database === undefined || database.isGuarded || database.servers.includes(task.serviceName)) {
     return undefined;
   }
-  const all = use?.isPerSlot ? view.tasksBySlot(service.id, task.slot) : view.tasksByService(service.id);
-  const tasks = all.filter((other) => mayWrite(view, other, data.name));
-  const willWrite = use !== undefined && wantsToRun(spec);
-  const isOwner =
-    willWrite && data.homes.some((home) => writerOf(home, spec.name) && !writerOf(home, task.serviceName));
-  // A typed constraint that sends the service away has given up its home.
-  const homes = data.homes
-    .filter((home) => home.state === 'home' && writerOf(home, spec.name))
-    .filter((home) => !service.typedConstraints?.some((one) => !allows(view, [one], home)));
-  const isExcluded = !homes.some((home) => allows(view, constraintsOf(task), home));
-  const excludedHome = data.isDatabase && use !== undefined && isExcluded ? homes[0] : undefined;
-  if (excludedHome !== undefined) {
-    return { service, tasks, willWrite, isOwner: true, excludedHome };
-  }
-  return { service, tasks, willWrite, isOwner };
+  return writersOf(view, use.name)
+    .map(({ spec }) => spec)
+    .filter((spec) => database.servers.includes(spec.name) && wantsToRun(spec))
+    .find((spec) => isSameServer(programOf(containerSpecOf(task)), programOf(spec.task.container)));
 }
 
-/**
- * An application and its workers share an image and their files by design, so for other data the command must be the same too.
- * A job with a command of its own is a tool, such as a dump or a change of owners. A one-off command may be anything.
- */
-function isSameProgram({ task, service }: Seeker, other: ServiceSpec, { isDatabase }: Written): boolean {
-  const mine = containerSpecOf(task);
-  const theirs = other.task.container;
-  const isTool = [service, other].some(
-    (spec) => isJob(spec.mode) && !isOneOff(spec) && hasOwnCommand(spec.task.container),
+/** The same for a task, which may be another replica, or of a service that was just removed. @returns its service */
+function unguardedTask(view: ReadView, task: Task, use: DataUse, database: Database): string | undefined {
+  const isSameReplica = (other: Task) => other.serviceId === task.serviceId && other.slot === task.slot;
+  const isGivenUp = (other: Task) => isTerminal(other.desiredState) && isOnDownNode(view, other);
+  return (database.isGuarded ? [] : database.nodeIds)
+    .flatMap((nodeId) => usersOn(view, use.name, nodeId))
+    .filter((other) => isOnNode(other) && !isSameReplica(other) && !isGivenUp(other))
+    .filter((other) => unsharedWrites(other).includes(use.name))
+    .find((other) => isSameServer(programOf(containerSpecOf(task)), programOf(containerSpecOf(other))))
+    ?.serviceName;
+}
+
+/** The managers do not know the command of an image. So two specs of one image also count if neither runs a tool. */
+function isSameServer(a: Program, b: Program): boolean {
+  const runsNoTool = ({ words }: Program) =>
+    words.length === 0 || hasOnlyFlags(words) || serverKind(words) !== undefined;
+  return isSameProgram(a, b) || (isSameImage(a, b) && runsNoTool(a) && runsNoTool(b));
+}
+
+function guardedUses(task: Task): readonly DataUse[] {
+  const names = unsharedWrites(task);
+  return dataUses(task).filter(({ name }) => names.includes(name));
+}
+
+function ownHome(view: ReadView, { name }: ServiceSpec, use: DataUse): Copy | undefined {
+  return copiesOf(view, use.name)
+    .filter(({ state, storage }) => state !== 'left' && storage === 'local')
+    .find((copy) => writerOf(copy, name) !== undefined);
+}
+
+/** True if no two tasks of the service can share a node. */
+function keepsApart({ mode, task, endpoint }: ServiceSpec): boolean {
+  const hasHostPort = endpoint?.ports.some((port) => port.mode === 'host' && port.published > 0) === true;
+  return mode.kind === 'global' || task.placement?.maxReplicas === 1 || hasHostPort;
+}
+
+/** The name of an image's `VOLUME` has the slot, but no person chose that. So the second slot would get an empty twin. */
+function isLoneImageVolume(view: ReadView, task: Task, { name }: DataUse): boolean {
+  const mount = containerSpecOf(task).mounts.find(
+    (one) => isImageVolume(one) && nameFor(task, one.source) === name,
   );
-  if (!isSameCommand(mine, theirs) && (isTool || !isDatabase)) {
-    return false;
+  const twin = mount && nameFor({ ...task, slot: task.slot + 1 }, mount.source);
+  return twin !== undefined && copiesOf(view, twin).length === 0;
+}
+
+function tasksOf(spec: ServiceSpec | undefined): number {
+  if (spec === undefined) {
+    return 0;
   }
-  if (service.labels[ONE_OFF_LABEL] === other.name || other.labels[ONE_OFF_LABEL] === service.name) {
-    return true;
-  }
-  // A built image is named after its stack, so the name in the file counts too.
-  const isNamesake = stackOf(service) !== undefined && nameInFile(service) === nameInFile(other);
-  return isSameImage(mine, theirs) || isNamesake || (isKnownServer(mine) && isKnownServer(theirs));
+  return spec.mode.kind === 'replicated' ? spec.mode.replicas : Number.POSITIVE_INFINITY;
 }
 
-/**
- * True if the task has files of its own by design. It has a home of its own, or its constraints keep it from the other's
- * nodes. A database's members come in one stack. From elsewhere, such constraints lead to an empty twin.
- */
-function runsApart({ view, task, service }: Seeker, rival: Rival, data: Written): boolean {
-  const { spec } = rival.service;
-  const theirHomes = data.homes.filter((home) => writerOf(home, spec.name) !== undefined);
-  const taken = [...theirHomes, ...rival.tasks].map(({ nodeId }) => nodeId);
-  const sites = taken.length > 0 ? sitesOf(view, taken) : allowedSites(view, spec);
-  const reachable = sites.filter((site) => allows(view, constraintsOf(task), site));
-  const own = ownHomes(task, data);
-  const kept = own.filter((home) => allows(view, constraintsOf(task), home));
-  if (kept.length > 0) {
-    return !reachable.some((site) => kept.some(({ nodeId }) => nodeId === site.nodeId));
-  }
-  const isOfStack = stackOf(service) !== undefined && stackOf(service) === stackOf(spec);
-  const isMeant = !data.isDatabase || isOfStack || own.length > 0 || theirHomes.length === 0;
-  return isMeant && reachable.length === 0;
+function isSameStack(a: ServiceSpec, b: ServiceSpec): boolean {
+  return STACK_LABEL in a.labels && a.labels[STACK_LABEL] === b.labels[STACK_LABEL];
 }
 
-export function allowedSites(view: ReadView, { task }: ServiceSpec): readonly Site[] {
-  const all = Array.from(view.all('node'), ({ id }) => siteOf(view, id));
-  return all.filter((site) => allows(view, task.placement?.constraints ?? [], site));
+function growthText({ name }: DataUse, spec: ServiceSpec, isStored: boolean): string {
+  const canScale = isStored && spec.mode.kind === 'replicated';
+  const way = canScale ? `Keep one replica: \`skein service scale ${spec.name}=1\`` : 'Use one replica';
+  const harm = `a further replica of ${spec.name} would be a second server on its files, or begin empty`;
+  return `${dataText(name)} is a database, and ${harm}. ${way}. If the replicas form a cluster, set ${LABEL}`;
 }
 
-export function stackOf({ labels }: ServiceSpec): string | undefined {
-  return labels[STACK_LABEL];
-}
-
-function nameInFile(spec: ServiceSpec): string | undefined {
-  const stack = stackOf(spec);
-  return stack === undefined ? undefined : spec.name.slice(stack.length);
-}
-
-function sitesOf(view: ReadView, nodeIds: readonly Id[]): readonly Site[] {
-  return [...new Set(nodeIds)].map((nodeId) => siteOf(view, nodeId));
-}
-
-function ownHomes({ serviceName }: Task, { homes }: Written): readonly Copy[] {
-  return homes.filter((home) => writerOf(home, serviceName) !== undefined);
-}
-
-/** A task that was given up on a node that is down does not count. It counts again once its node is back. */
-function mayWrite(view: ReadView, task: Task, name: string): boolean {
-  const isLost = isTerminal(task.desiredState) && isOnDownNode(view, task);
-  return isOnNode(task) && !isLost && writing(task, name) !== undefined;
-}
-
-function writing(task: Task, name: string): DataUse | undefined {
-  return dataUses(task).find((use) => use.name === name && use.isWritten);
-}
-
-function isMountOf(task: Task, mount: Mount, name: string): boolean {
-  const source = sourceOf(mount);
-  return source !== undefined && nameFor(task, source.name) === name;
+function secondServerText({ name }: DataUse, first: string, second: string): string {
+  return `${dataText(name)} is the database of ${first}, and ${second} would be a second server for it. Stop or remove the first, or give ${second} other data. If it is no second server, mount the data read-only or set ${LABEL}`;
 }

@@ -20,10 +20,12 @@ export interface NodeVolume {
   readonly createdAt: number;
   /** When a container last began or stopped using it. */
   readonly usedAt: number;
-  /** Whether its files are those of a database server. Absent: it has none, or the node has not looked. */
+  /** Whether a server has run beside its own file there. Absent: the node cannot tell. Nodes of 1.2.0 go by the file alone. */
   readonly isDatabase?: boolean;
   /** Absent: the node has not looked, or is older than 1.3.0. */
   readonly hasFiles?: boolean;
+  /** The service that last ran that server. */
+  readonly server?: string;
   /** A task has mounted it for its image, and the task's spec does not name it. */
   readonly unlisted?: { readonly taskId: string; readonly target: string };
 }

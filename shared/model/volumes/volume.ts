@@ -12,6 +12,8 @@ export const WAIT_LABEL = 'skein.wait-for-data';
 export const SHARED_WRITES_LABEL = 'skein.shared-writes';
 /** `errorCode` of a task that waits for the node with its data, or for the choice of one. */
 export const WAITS_FOR_DATA = 'waits-for-data';
+/** `errorCode` of a task that its node holds back, because it would be a second server for a database. */
+export const DATA_IN_USE = 'data-in-use';
 
 /** A home remembers so many generations that it continues. */
 export const MAX_LINEAGE = 16;
@@ -59,7 +61,7 @@ export interface Copy {
   readonly restoredAt?: number;
   /** When a task was sent to begin this data. A move keeps that. Absent for data that was found or restored. */
   readonly beganAt?: number;
-  /** The node has seen the files of a database server in it. */
+  /** A node has seen a database server run on it. */
   readonly isDatabase?: true;
 }
 

@@ -210,9 +210,10 @@ function decodeVolumes({
 }
 
 function encodeVolume(volume: NodeVolume): Encoded<NodeVolume__Output> {
-  const { name, createdAt, usedAt, storage, isDatabase, unlisted, plugin } = volume;
+  const { name, createdAt, usedAt, storage, isDatabase, server, unlisted, plugin } = volume;
   return {
     isDatabase,
+    server,
     plugin,
     hasFiles: volume.hasFiles,
     optionsDigest: volume.optionsDigest,
@@ -235,6 +236,7 @@ function decodeVolume(wire: NodeVolume__Output): NodeVolume {
     ...(wire.isDatabase !== undefined && { isDatabase: wire.isDatabase }),
     ...(wire.hasFiles !== undefined && { hasFiles: wire.hasFiles }),
     ...(wire.optionsDigest !== undefined && { optionsDigest: wire.optionsDigest }),
+    ...(wire.server !== undefined && { server: wire.server }),
     ...(wire.unlisted && { unlisted: { taskId: wire.unlisted.taskId, target: wire.unlisted.target } }),
   };
 }

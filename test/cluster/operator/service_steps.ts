@@ -1,10 +1,13 @@
 // What the operator does to stacks and services. None of it may give up a row, whether skein obeys or refuses.
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
+import { eventually } from '../support/eventually.ts';
 import type { Database } from './database.ts';
 import type { Day } from './day.ts';
 import { HOSTS } from './hosts.ts';
 import type { Step } from './step.ts';
+
+const WAIT_MS = 60_000;
 
 export const SERVICE_STEPS: readonly Step[] = [
   { name: 'deploy', weight: 2, take: (day) => deployAgain(day, day.pick(day.databases)) },
@@ -68,7 +71,11 @@ async function renameStack(day: Day): Promise<boolean> {
   const database = day.pick(day.databases.filter(({ hasNamedVolume }) => hasNamedVolume));
   const line = 'skein stack deploy -c - -q -y -d renamed';
   const { code } = await day.attempt(line, { input: database.nextFile() });
-  expect(code === 0 && database.isServed, 'a second server is accepted').toBe(false);
+  if (code === 0 && database.isServed) {
+    await eventually('the second server to wait', WAIT_MS, async () =>
+      (await day.attempt('skein stack ps --no-trunc renamed')).stdout.includes('would be a second server'),
+    );
+  }
   await day.attempt('skein stack rm -y renamed');
   return true;
 }
@@ -76,6 +83,11 @@ async function renameStack(day: Day): Promise<boolean> {
 async function scaleUp(day: Day): Promise<boolean> {
   const database = day.pick(day.databases);
   const { Spec } = await day.serviceOf(database);
+  const isRefused = async () =>
+    (await day.attempt(`skein service scale --dry-run ${Spec.Name}=2`)).code !== 0;
+  if (database.isServed) {
+    await eventually('the node to see the server', WAIT_MS, isRefused);
+  }
   const { code } = await day.attempt(`skein service scale -d ${Spec.Name}=2`);
   expect(code === 0 && database.isServed, 'a second server is accepted').toBe(false);
   await day.type(`skein service scale -d ${Spec.Name}=1`);

@@ -1,6 +1,7 @@
 // Simulates the disk that holds a machine's volumes and bound folders. It outlives processes, power losses and the
 // machine's membership. A boot may leave it unmounted.
 import type { MarkCount } from '../../../shared/model/volumes/mark.ts';
+import type { Sighting } from '../../../worker/volume/databases/api.ts';
 import type { DataNote } from '../../../worker/volume/marks/api.ts';
 
 /** The content of one volume or folder. A container keeps the one that it was started on. */
@@ -24,6 +25,7 @@ export class DataDisk {
   /** The node's own notes. They are on the system's disk. */
   readonly noteFile = new Map<string, DataNote>();
   readonly folderCounts = new Map<string, MarkCount>();
+  readonly sightings = new Map<string, Sighting>();
   readonly arrivals = new Map<string, string>();
   readonly mounted = new Map<string, Files>();
   /** What is written to the bare mount point while the disk is missing. The disk hides it again. */

@@ -4,7 +4,13 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { isContainerTask, isTerminal, type Task, taskStateRank } from '../../../shared/model/task.ts';
+import {
+  type ContainerTask,
+  isContainerTask,
+  isTerminal,
+  type Task,
+  taskStateRank,
+} from '../../../shared/model/task.ts';
 import type { StatusUpdate } from '../../../shared/protocol/dispatcher.ts';
 import { type Random, randomInt } from '../../../shared/random.ts';
 import { dataUses } from '../../../shared/task_data.ts';
@@ -190,13 +196,17 @@ export class Executor {
     }
   }
 
+  private asDesired(): readonly ContainerTask[] {
+    return Array.from(this.machine.kept.values(), ({ task, machine }) => ({
+      ...task,
+      desiredState: machine.desired,
+    })).filter(isContainerTask);
+  }
+
   /** As the task manager decides it. */
   private awaitsData({ task, machine }: Kept): boolean {
     const started = () =>
-      [...this.machine.kept.values()]
-        .filter(({ task: { status } }) => status.state === 'starting' || status.state === 'running')
-        .map((other) => ({ ...other.task, desiredState: other.machine.desired }))
-        .filter(isContainerTask);
+      this.asDesired().filter(({ status }) => status.state === 'starting' || status.state === 'running');
     return (
       isContainerTask(task) && !isTerminal(machine.desired) && earlierWriter(task, started) !== undefined
     );
@@ -250,6 +260,7 @@ export class Executor {
         break;
       case 'forget':
         this.machine.kept.delete(id);
+        this.preparing.delete(id);
         break;
       case 'abort-prepare':
         this.preparing.get(id)?.abort(new Error('the task was told to end'));
@@ -279,13 +290,19 @@ export class Executor {
       this.dispatch(task.id, { kind: 'prepared', hasData: hasData(task) });
     } catch (error) {
       this.dispatch(task.id, { kind: 'prepare-failed', error: errorMessage(error) });
-    } finally {
-      this.preparing.delete(task.id);
     }
   }
 
   private async claim({ task }: Kept): Promise<void> {
+    const ending = new AbortController();
+    this.preparing.set(task.id, ending);
     try {
+      await this.volumes.servers.awaitTurn(task.id, {
+        tasks: () => this.asDesired(),
+        onWait: (reason, isPassing) => this.dispatch(task.id, { kind: 'held', reason, isPassing }),
+        endTask: (id) => this.dispatch(id, { kind: 'assigned', desired: 'shutdown' }),
+        signal: ending.signal,
+      });
       if (isContainerTask(task)) {
         await this.volumes.marks.claim(dataUserOf(task, NODE));
       }

@@ -7,32 +7,44 @@ import { isFolder, WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.t
 import { dataUses } from '../../../shared/task_data.ts';
 import type { VolumeSource } from '../../../worker/agent/volume_teller.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
-import { isKept } from '../../../worker/volume/marks/kept.ts';
+import { hasData, isKept } from '../../../worker/volume/marks/kept.ts';
 import { hides } from '../../../worker/volume/marks/volume_notes.ts';
-import type { DataDisk, Files } from './data_disk.ts';
+import type { ServerGuard } from '../../../worker/volume/databases/server_guard.ts';
+import type { DatabaseWatch } from '../../../worker/volume/databases/database_watch.ts';
+import type { Files } from './data_disk.ts';
+import { type Machine, simulateDatabases } from './databases.ts';
 import { SimMarkStorage } from './mark_storage.ts';
-
-interface Machine {
-  readonly name: string;
-  readonly data: DataDisk;
-  readonly kept: ReadonlyMap<string, { readonly task: Task }>;
-}
 
 export class Volumes implements VolumeSource {
   readonly marks: DataMarks;
+  readonly servers: ServerGuard;
+  private readonly databases: DatabaseWatch;
   private readonly machine: Machine;
-  private changed = (): void => undefined;
+  private changed = (_isUrgent?: boolean): void => undefined;
 
   constructor(dependencies: { readonly clock: Clock; readonly log: Logger }, machine: Machine) {
     this.machine = machine;
+    const { watch, guard } = simulateDatabases(dependencies, machine);
+    this.servers = guard;
+    this.databases = watch;
+    watch.onChange(() => this.changed(true));
+    if ([...machine.kept.values()].some(({ task }) => hasData(task))) {
+      watch.wake();
+    }
     this.marks = new DataMarks({ ...dependencies, storage: new SimMarkStorage(machine.data) });
   }
 
-  /** All rows are those of a database. */
   async dataVolumes(): Promise<readonly NodeVolume[]> {
+    const verdictOn = await this.databases.verdicts();
     return [...this.machine.data.visible]
       .filter(([name]) => !isFolder(name) || this.usersOf(name).length > 0)
-      .map(([name, { rows }]) => ({ name, createdAt: 0, usedAt: 0, isDatabase: rows.length > 0 }));
+      .map(([name, { rows }]) => ({
+        name,
+        createdAt: 0,
+        usedAt: 0,
+        hasFiles: rows.length > 0,
+        ...verdictOn((path) => path === name),
+      }));
   }
 
   async findPath(path: string): Promise<PathFinding> {
@@ -59,6 +71,7 @@ export class Volumes implements VolumeSource {
   mount(task: Task): void {
     for (const { name } of dataUses(task)) {
       this.machine.data.open(name);
+      this.databases.wake();
       this.changed();
     }
   }
@@ -79,6 +92,7 @@ export class Volumes implements VolumeSource {
       return false;
     }
     visible.delete(name);
+    this.machine.data.sightings.delete(name);
     const last = noteFile.get(name);
     if (files.note !== undefined && !(last && hides(files.note, last))) {
       noteFile.set(name, { ...files.note, isRemoved: true });

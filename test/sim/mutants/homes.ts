@@ -10,6 +10,7 @@ import type { ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { isFolder, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../../shared/protocol/backup.ts';
+import { ServerGuard } from '../../../worker/volume/databases/server_guard.ts';
 import type { DataNote } from '../../../worker/volume/marks/api.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
 import type { DataDisk } from '../machine/data_disk.ts';
@@ -37,6 +38,10 @@ function withLabel(key: string, value: string): (request: Request) => Request {
     ...request,
     spec: { ...spec, labels: { ...spec.labels, [key]: value } },
   });
+}
+
+function withoutGuard(): () => void {
+  return patch(ServerGuard.prototype, 'awaitTurn', () => async () => undefined);
 }
 
 /** Each concerns the first application, and the host with its data or else the first host. */
@@ -158,6 +163,15 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     rules: ['one-server'],
     seed: 2,
     hasOperator: true,
+    steps: stepsOf(3_000, 'deploy', 'second-stack'),
+    breakIt: withoutGuard,
+  },
+  {
+    name: 'adds a replica to a database',
+    rules: ['one-server', 'rows-served'],
+    seed: 2,
+    hasOperator: true,
+    steps: stepsOf(3_000, 'deploy', 'scale').map((step) => ({ ...step, dice: 0.9 })),
     breakIt: () => changeRequests(withLabel(SHARED_WRITES_LABEL, 'true')),
   },
   {
@@ -184,15 +198,23 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     rules: ['one-server'],
     seed: 5,
     hasOperator: true,
+    steps: stepsOf(3_000, 'deploy', 'deploy'),
     breakIt: () =>
-      patch(ServiceLoop.prototype, 'plan', (original) => {
-        return function plan(this: ServiceLoop, id: string, view: ReadView, now: number) {
-          // The plan sees records that call every volume a tmpfs.
-          const byName = (table: 'volume', name: string) =>
-            view.byName(table, name).map((one) => ({ ...one, copy: { ...one.copy, storage: 'none' } }));
-          return Reflect.apply(original, this, [id, Object.create(view, { byName: { value: byName } }), now]);
-        } as Method;
-      }),
+      patchAll([
+        withoutGuard(),
+        patch(ServiceLoop.prototype, 'plan', (original) => {
+          return function plan(this: ServiceLoop, id: string, view: ReadView, now: number) {
+            // The plan sees records that call every volume a tmpfs.
+            const byName = (table: 'volume', name: string) =>
+              view.byName(table, name).map((one) => ({ ...one, copy: { ...one.copy, storage: 'none' } }));
+            return Reflect.apply(original, this, [
+              id,
+              Object.create(view, { byName: { value: byName } }),
+              now,
+            ]);
+          } as Method;
+        }),
+      ]),
   },
   {
     name: 'moves a volume without a pass after the stop',

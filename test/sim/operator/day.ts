@@ -118,9 +118,10 @@ export class Day {
     scale: async ({ application, name, dice }) => {
       const service = await this.services.find(application);
       const replicas = dice < 0.35 ? 0 : dice < 0.75 ? 1 : 2;
-      // Without any data, two replicas are a service that begins with several, as a clustered database does.
+      // Until a node has seen the server, two replicas are a service that begins with several, as a clustered database does.
       const hasData = (await this.terminal.view())
         .byName('volume', name)
+        .filter(({ copy }) => copy?.isDatabase && copy.state !== 'left')
         .some(({ copy }) => copy?.writers.some((writer) => writer.service === service?.spec.name));
       return service && this.services.scale(service.spec.name, hasData ? replicas : Math.min(1, replicas));
     },

@@ -8,6 +8,10 @@ import type { Ending, Terminal } from './terminal.ts';
 /** `skein` submits a rollout, and `docker` sends the specs itself. */
 export type Client = 'skein' | 'docker';
 
+/** So long a second stack stays. Its task reaches the node of the first meanwhile. */
+const MISTAKE_MS = 4_000;
+const MAX_REMOVALS = 10;
+
 export class ServiceCommands {
   private readonly terminal: Terminal;
   private readonly stacks: StackCommands;
@@ -45,12 +49,26 @@ export class ServiceCommands {
     }
   }
 
-  /** The same file under another stack's name, while the first stack still runs. */
+  /** The same file under another stack's name, while the first stack still runs. The operator removes it after a while. */
   async deployTwice(client: Client, application: Application): Promise<void> {
+    const first = await this.find(application);
     const stack = `stack${this.version}`;
     const spec = this.nextSpec(application, undefined, { stack, service: `${stack}_${application.name}` });
     const text = `stack deploy ${stack}`;
     await (client === 'skein' ? this.stacks.rollOut(text, spec, undefined) : this.create(text, spec));
+    if (first === undefined) {
+      return;
+    }
+    await this.terminal.sleep(MISTAKE_MS);
+    await (client === 'skein' && this.stacks.remove(stack));
+    // A command may be lost with its leader.
+    for (let tries = 0; tries < MAX_REMOVALS; tries += 1) {
+      const [second] = (await this.terminal.view()).byName('service', spec.name);
+      if (second === undefined) {
+        return;
+      }
+      await this.removeService(second);
+    }
   }
 
   async scale(name: string, replicas: number): Promise<void> {

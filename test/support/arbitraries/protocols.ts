@@ -50,6 +50,7 @@ const nodeVolumes = list(
       isDatabase: fc.boolean(),
       hasFiles: fc.boolean(),
       optionsDigest: id,
+      server: fc.string(),
       unlisted: fc.record({ taskId: id, target: id }, plain),
     },
     { ...plain, requiredKeys: ['name', 'createdAt', 'usedAt'] },

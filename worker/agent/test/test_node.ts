@@ -55,6 +55,7 @@ export class TestNode {
     const volumes = new LocalVolumes({ clock: systemClock, log: silentLogger }, { root: host.root });
     const storage = new DiskMarkStorage({ log: silentLogger, volumes }, { root: host.root });
     this.tasks = new TaskManager({
+      servers: { awaitTurn: async () => undefined },
       clock: systemClock,
       log: silentLogger,
       runtime,

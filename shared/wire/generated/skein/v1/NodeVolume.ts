@@ -12,6 +12,7 @@ export interface NodeVolume {
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount | null);
   'plugin'?: (string);
+  'server'?: (string);
   'hasFiles'?: (boolean);
   'optionsDigest'?: (string);
   '_isDatabase'?: "isDatabase";
@@ -19,6 +20,7 @@ export interface NodeVolume {
   '_plugin'?: "plugin";
   '_hasFiles'?: "hasFiles";
   '_optionsDigest'?: "optionsDigest";
+  '_server'?: "server";
 }
 
 export interface NodeVolume__Output {
@@ -29,6 +31,7 @@ export interface NodeVolume__Output {
   'isDatabase'?: (boolean);
   'unlisted'?: (_skein_v1_UnlistedMount__Output | null);
   'plugin'?: (string);
+  'server'?: (string);
   'hasFiles'?: (boolean);
   'optionsDigest'?: (string);
   '_isDatabase'?: "isDatabase";
@@ -36,4 +39,5 @@ export interface NodeVolume__Output {
   '_plugin'?: "plugin";
   '_hasFiles'?: "hasFiles";
   '_optionsDigest'?: "optionsDigest";
+  '_server'?: "server";
 }
