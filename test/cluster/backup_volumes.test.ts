@@ -1,6 +1,6 @@
 // Restores of single volumes, dumps, the schedule and every kind of target. Only the long run has these tests. Each goes on
 // where the one before ended.
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { condaTool } from '../support/conda_tools.ts';
 import {
@@ -186,6 +186,20 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     expect([read('h2', 'data'), read('h2', aside)]).toEqual(['first', 'present']);
     await skein('h1', 'service scale -d db=1');
     await cluster.whole('db', 1, WAIT_MS);
+  });
+
+  test('a running service goes back to the copy that was set aside, and to the restored one again', async () => {
+    for (const rows of ['present', 'first']) {
+      const asides = readdirSync(`${stateOf('h2')}/volumes`).filter((name) =>
+        name.startsWith('data.before-'),
+      );
+      const aside = asides.find((name) => read('h2', name) === rows) ?? expect.fail(`none has ${rows}`);
+      expect(await skein('h1', `volume use --force ${aside}`)).toContain('h2 is the home of volume data');
+      await expect.poll(() => read('h2', 'data'), { timeout: WAIT_MS }).toBe(rows);
+      await expect
+        .poll(() => attempt('h1', 'exec db.1 busybox cat /data/file'), { timeout: WAIT_MS })
+        .toContain(rows);
+    }
   });
 
   test('the top of an empty disk takes a restore', async () => {

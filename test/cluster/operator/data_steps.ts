@@ -1,11 +1,13 @@
 // What the operator does to the data itself: moves, backups, restores, and whatever skein advises for a wait.
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { eventually } from '../support/eventually.ts';
 import { addressOf, type Host } from '../support/lab.ts';
 import type { Database } from './database.ts';
 import type { Day } from './day.ts';
 import { HOSTS, MANAGER } from './hosts.ts';
-import { taskOf } from './invariant.ts';
+import { SETTLE_MS, taskOf } from './invariant.ts';
+import { serversOf } from './servers.ts';
 import { deployAgain } from './service_steps.ts';
 import type { Step } from './step.ts';
 
@@ -74,10 +76,6 @@ async function restoreState(day: Day): Promise<boolean> {
   if (!isCalm || !day.databases.every(({ isServed }) => isServed)) {
     return false;
   }
-  // The restored state would bring back a constraint that the deploy below removes, and that may exclude the new home.
-  if ((await Promise.all(day.databases.map((database) => isPinned(day, database)))).includes(true)) {
-    return false;
-  }
   const file = `--passphrase-file ${join(day.directory, 'keys')} ${join(day.directory, 'swarm.skein')}`;
   await day.type(`skein swarm backup ${file}`);
   await deployAgain(day, day.pick(day.databases));
@@ -86,7 +84,33 @@ async function restoreState(day: Day): Promise<boolean> {
   await day.type(`skein swarm restore --advertise-addr ${addressOf(MANAGER)} ${file}`);
   await Promise.all(HOSTS.map((host) => day.hosts.untilReady(host)));
   await day.type('skein backup resume');
+  for (const database of day.databases) {
+    await allowNewHome(day, database);
+  }
   return true;
+}
+
+/** The restored state has the constraint that the deploy removed. It may exclude the new home, and the advice must say so. */
+async function allowNewHome(day: Day, database: Database): Promise<void> {
+  if (!(await isPinned(day, database))) {
+    return;
+  }
+  const command = await eventually(
+    `${database.stack} serves, or names its constraint`,
+    SETTLE_MS,
+    async () => {
+      const { Status } = await taskOf(day, database);
+      const [, advised] = /allow that node with `(skein [^`]+)`/.exec(Status.Err ?? '') ?? [];
+      // The restored record of a task may say `running` of a container that the move has ended.
+      const isServing = (await serversOf(database.program)).some(
+        ({ containerId }) => containerId === Status.ContainerStatus?.ContainerID,
+      );
+      return advised ?? (isServing ? '' : expect.fail(`its task is ${Status.State}: ${Status.Err ?? ''}`));
+    },
+  );
+  if (command !== '') {
+    await day.type(command);
+  }
 }
 
 async function isPinned(day: Day, database: Database): Promise<boolean> {
@@ -111,20 +135,20 @@ export async function followAdvice(day: Day, database: Database): Promise<boolea
   for (const [, command = ''] of way.matchAll(/`(skein [^`]+)`/g)) {
     const line = command.includes('NODE') ? command.replace('NODE', await otherNode(day, database)) : command;
     await day.type(line, { input: 'y\n' });
-    noteAdvised(database, line, await pinnedHost(day, line), text);
+    noteAdvised(database, line, await chosenHost(day, line), text);
   }
   return true;
 }
 
-/** The host that a new constraint in this command names. */
-async function pinnedHost({ hosts }: Day, line: string): Promise<Host | undefined> {
-  const [, reference] = /--constraint-add node\.\w+==(\w+)/.exec(line) ?? [];
+/** The host whose copy this command chooses. */
+async function chosenHost({ hosts }: Day, line: string): Promise<Host | undefined> {
+  const [, reference] = /volume use --node (\w+)/.exec(line) ?? [];
   const byId = (await hosts.manager.nodes()).find(({ ID }) => ID === reference)?.Description.Hostname;
   return HOSTS.find((host) => host === reference || host === byId);
 }
 
 /** Books what the command gives up. Advice may give up all rows only if no backup has them. */
-function noteAdvised(database: Database, line: string, pinned: Host | undefined, text: string): void {
+function noteAdvised(database: Database, line: string, chosen: Host | undefined, text: string): void {
   const { ledger } = database;
   if (line.startsWith('skein volume restore')) {
     ledger.restore();
@@ -133,8 +157,8 @@ function noteAdvised(database: Database, line: string, pinned: Host | undefined,
     expect(ledger.hasBackup, `the advice passes over a backup: ${text}`).toBe(false);
     ledger.giveUp();
     database.place = 'given-up';
-  } else if (pinned !== undefined) {
-    ledger.returnToCopy(pinned);
+  } else if (chosen !== undefined) {
+    ledger.returnToCopy(chosen);
     database.place = 'anywhere';
   }
 }

@@ -9,7 +9,7 @@ import type { Day } from './day.ts';
 import { query, type Server, serversOf } from './servers.ts';
 
 /** A first start on a busy machine, with its import. */
-const SETTLE_MS = 75_000;
+export const SETTLE_MS = 75_000;
 /** A look asks every host, and would slow the start that it waits for. */
 const REST_MS = 200;
 

@@ -64,6 +64,33 @@ export const HOME_MUTANTS: readonly Mutant[] = [
       }),
   },
   {
+    name: 'keeps the former home beside the copy that a person has chosen',
+    rules: ['safe-advice'],
+    seed: 1,
+    hasOperator: true,
+    // The deploy drops a constraint. Two moves leave a copy on the second host, and the last step chooses that one.
+    steps: (
+      [
+        ['deploy', 0],
+        ['move', 1],
+        ['move', 2],
+        ['release', 1],
+      ] as const
+    ).map(([kind, where]) => ({ kind, what: 0, where, dice: 0.2, pauseMs: 6_000, faults: [] })),
+    breakIt: () =>
+      patch(Transaction.prototype, 'update', (original) => {
+        return function update(this: Transaction, table: TableName, object: Tables['volume']) {
+          const isChoice = table === 'volume' && object.copy?.chosen !== undefined;
+          for (const other of isChoice ? this.byName('volume', object.spec.name) : []) {
+            if (other.copy?.state === 'left') {
+              Reflect.apply(original, this, [table, { ...other, copy: { ...other.copy, state: 'home' } }]);
+            }
+          }
+          return Reflect.apply(original, this, [table, object]);
+        } as Method;
+      }),
+  },
+  {
     name: 'marks the data of a task that is only ready',
     rules: ['rows-served', 'no-needless-wait'],
     seed: 6,

@@ -30,7 +30,6 @@ const FLAGS = {
   force: { type: 'boolean' },
   detach: { type: 'boolean', short: 'd' },
   availability: { type: 'string' },
-  'constraint-add': { type: 'string', multiple: true },
   'constraint-rm': { type: 'string', multiple: true },
 } as const;
 /** `service scale` waits for its tasks. */
@@ -58,19 +57,31 @@ export async function followAdvice(
     }
     if (way.commands.length > 0) {
       day.adviceTaken += 1;
-      const host = accounts
-        .map((account) => terminal.ledger.holderOf(account))
-        .find((one) => one !== undefined);
-      const node = (host ?? terminal.simulation.fleet.hosts.at(-1))?.containers.name ?? '';
-      for (const command of way.commands) {
-        await typeCommand(day, command.replace('NODE', node), way);
+      if (await typeWay(day, way, accounts)) {
+        return;
       }
-      return;
     }
     if (isPatient && accounts.some((account) => isWorthWaiting(day, account))) {
       return day.bringAllBack();
     }
   }
+}
+
+/** @returns false if the copy that the way names is refused, as one without files is */
+async function typeWay(day: Day, way: Way, accounts: readonly Account[]): Promise<boolean> {
+  const { ledger, simulation } = day.terminal;
+  const { hosts } = simulation.fleet;
+  const holder = accounts.map((account) => ledger.holderOf(account)).find((one) => one !== undefined);
+  const withCopy = hosts.find(({ containers }) =>
+    accounts.some(({ name }) => way.kind === 'choose' && containers.data.visible.get(name)?.rows.length),
+  );
+  const node = (holder ?? withCopy ?? hosts.at(-1))?.containers.name ?? '';
+  for (const command of way.commands) {
+    if ((await typeCommand(day, command.replace('NODE', node), way)) === 'refused') {
+      return false;
+    }
+  }
+  return true;
 }
 
 /** Waiting does not help data that is in place and needs a person. */
@@ -89,7 +100,7 @@ function canReturn({ terminal, hosts }: Day, { name, files }: Account): boolean 
 }
 
 /** A way that promises to keep all data gives up none, whatever its commands are. */
-async function typeCommand(day: Day, command: string, { kind }: Way): Promise<void> {
+async function typeCommand(day: Day, command: string, { kind }: Way): Promise<unknown> {
   const args = command.split(' ').map((word) => word.replaceAll("'", ''));
   const { values, positionals } = parseArgs({ args, options: FLAGS, allowPositionals: true });
   const [, noun, verb, ...names] = positionals;
@@ -104,14 +115,12 @@ async function typeCommand(day: Day, command: string, { kind }: Way): Promise<vo
       return values.cancel ? day.volumes.cancelMove(first) : day.volumes.move(first, second, values.from);
     case 'volume restore':
       return day.backups.restore(names, values.node);
+    case 'volume use':
+      return day.volumes.use(names, values.node);
     case 'volume release':
       return day.volumes.release(names, values.node);
     case 'service update':
-      return day.services.changeConstraints(
-        first,
-        values['constraint-add'] ?? [],
-        values['constraint-rm'] ?? [],
-      );
+      return day.services.changeConstraints(first, [], values['constraint-rm'] ?? []);
     case 'service scale':
       for (const [service = '', replicas] of names.map((name) => name.split('='))) {
         await day.services.scale(service, Number(replicas));

@@ -136,7 +136,8 @@ export class Day {
     tidy: () => this.volumes.tidy(),
     move: ({ name, host, dice }) =>
       dice < 0.1 ? this.volumes.cancelMove(name) : this.volumes.move(name, host.nodeId),
-    release: ({ name }) => this.volumes.release([name]),
+    release: ({ name, host, dice }) =>
+      dice < 0.4 ? this.volumes.use([name], host.nodeId) : this.volumes.release([name]),
     'volume-rm': async ({ client, application, name, dice }) => {
       if (dice < 0.5) {
         await this.services.removeStack(client, application);

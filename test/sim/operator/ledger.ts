@@ -180,6 +180,18 @@ export class Ledger {
     }
   }
 
+  /** For a command that has chosen these rows. It holds as long as no server runs. */
+  requireServed(account: Account, rows: readonly number[]): void {
+    const lacking = account.files === undefined ? 0 : lacks(account.files.rows, rows);
+    if (lacking > 0) {
+      this.violate(
+        account,
+        'rows-served',
+        `${account.name} is served without ${lacking} rows of the chosen copy`,
+      );
+    }
+  }
+
   /** A command that may give up the data is under way. */
   doubt(account: Account): void {
     account.doubts = [];

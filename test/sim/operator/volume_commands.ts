@@ -1,8 +1,11 @@
-// What the operator types to move, release and remove volumes.
+// What the operator types to move, choose, release and remove volumes.
 import type { DataCopy } from '../../../shared/protocol/data.ts';
 import { localContext } from '../machine/agent_process.ts';
 import type { Host } from '../machine/host.ts';
-import type { Terminal } from './terminal.ts';
+import type { Ending, Terminal } from './terminal.ts';
+
+/** The operator watches so long for a server on a chosen copy. */
+const START_MS = 10_000;
 
 export class VolumeCommands {
   private readonly terminal: Terminal;
@@ -37,6 +40,26 @@ export class VolumeCommands {
     await this.terminal.giveUp(accounts, `volume release ${names.join(' ')}`, ({ control }) =>
       control.releaseData({ names, node, dryRun: false }, localContext()),
     );
+  }
+
+  /** It gives up the rows that the chosen copy lacks, and no others. */
+  async use(names: readonly string[], node: string): Promise<Ending> {
+    const { ledger, simulation } = this.terminal;
+    const accounts = names.map((name) => ledger.of(name));
+    const host = simulation.fleet.hosts.find((one) => [one.nodeId, one.containers.name].includes(node));
+    const chosen = names.map((name) => host?.containers.data.visible.get(name)?.rows ?? []);
+    const ending = await this.terminal.giveUp(
+      accounts,
+      `volume use --node ${node} ${names.join(' ')}`,
+      ({ control }) => control.useData({ names, node, dryRun: false }, localContext()),
+    );
+    if (ending === 'done') {
+      await this.terminal.until(START_MS, () => accounts.every(({ files }) => files !== undefined));
+      for (const [index, account] of accounts.entries()) {
+        ledger.requireServed(account, chosen[index] ?? []);
+      }
+    }
+    return ending;
   }
 
   prune({ name, agent }: Host): void {
