@@ -18,8 +18,8 @@ import type {
   WrittenFolder,
 } from './api.ts';
 
-/** A task that is held back asks again after this time. */
-const RETRY_MS = 500;
+/** A task that is held back asks again after this time. Each question searches the folder, so a long wait asks rarely. */
+const RETRY_MS = { passing: 250, lasting: 2_000 };
 /** The managers replace a task that has ended within this time. Its service keeps its database meanwhile. */
 const SUCCESSOR_MS = 10_000;
 
@@ -94,7 +94,7 @@ export class ServerGuard {
         told = reason;
         onWait(reason, isPassing);
       }
-      await clock.sleep(RETRY_MS, signal);
+      await clock.sleep(isPassing ? RETRY_MS.passing : RETRY_MS.lasting, signal);
     }
   }
 
