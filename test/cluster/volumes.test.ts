@@ -142,6 +142,29 @@ describe('a database on a worker', () => {
     await cluster.remove('second');
   });
 
+  test('is updated one task after the other, also as a global service with start-first', async () => {
+    const mount = { Type: 'volume', Source: 'members', Target: '/data' };
+    const spec = service('members', {
+      shell: SCRIPT,
+      global: true,
+      container: { Mounts: [mount] },
+      placement: { Constraints: ['node.hostname==h2'] },
+      update: { Order: 'start-first' },
+    });
+    await cluster.on('h1').createService(spec);
+    const [old] = await cluster.whole('members', 1);
+    await eventually('its file', 30_000, async () => (await output(old, 'ls /data')) === 'PG_VERSION');
+    expect(await skein('service update --force members')).toMatchObject({ code: 0 });
+    const tasks = await cluster.on('h1').tasks('members');
+    expect(tasks.map(({ Status }) => Status.State).sort()).toEqual(['running', 'shutdown']);
+    await cluster.remove('members');
+    await eventually(
+      'its volume to go',
+      30_000,
+      async () => (await skein('volume rm --node h2 members')).code === 0,
+    );
+  });
+
   test('waits for a plain container that has become its server', async () => {
     const onHome = (line: string) => lab.exec('h2', ['skein', ...line.split(' ')], { mayFail: true });
     await skein('service scale -d rows=0');
