@@ -24,7 +24,7 @@ it('tells of each named volume and written path whether it is data of this node'
   );
   const writer = task({ id: 't', spec: taskSpec({ container: containerSpec({ mounts }) }) });
   const volumes = [
-    { ...volume('plain'), mountpoint: folder },
+    volume('plain'),
     volume('disk', { type: 'ext4', device: '/dev/sdb' }),
     volume('nfs', { type: 'nfs', device: ':/x', o: 'addr=nas.example' }),
     volume('memory', { type: 'tmpfs', device: 'tmpfs' }),
@@ -60,8 +60,9 @@ it('tells of each named volume and written path whether it is data of this node'
     { exists: true, dataId: '' },
     { exists: false },
   ]);
-  expect(await Promise.all(['plain', 'disk', 'absent'].map((name) => data.findPath(name)))).toEqual([
-    { path: 'plain', exists: true, dataId },
+  volumes.push({ ...volume('full'), mountpoint: folder });
+  expect(await Promise.all(['full', 'disk', 'absent'].map((name) => data.findPath(name)))).toEqual([
+    { path: 'full', exists: true, dataId },
     { path: 'disk', exists: true, dataId: '' },
     { path: 'absent', exists: false, dataId: '' },
   ]);
