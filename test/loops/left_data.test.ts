@@ -246,6 +246,9 @@ describe('a successor', () => {
     expect(await deploy('s_pg', renamed)).toEqual([]);
     await remove('s_db');
     expect(await findings()).toEqual([expect.stringMatching(/^warning: s_pg leaves the files of s_db/)]);
+    await report('s_pg-db', 'files');
+    const back = await scene.api.tryCreateService({ spec: specOf('s_db', renamed) }, CONTEXT);
+    expect(back.leftData).toEqual([{ text: expect.stringContaining('in volume s_pg-db'), replaced: 's_pg' }]);
   });
 
   it('in a renamed stack is told until it names the old volume', async () => {

@@ -127,11 +127,13 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
   if (mount === undefined || isSharer || isTakenOver) {
     return undefined;
   }
-  const cameAt = arrivalOf(view, service, mount);
+  const [holder] = view.byName('service', data.holder);
+  // A rollback undoes a rename. The old name returns to its own volume, and what the holder has written since stays behind.
+  const isCreatedBeside = holder !== undefined && view.get('service', service.id) === undefined;
+  const cameAt = isCreatedBeside && mount.name !== data.name ? Infinity : arrivalOf(view, service, mount);
   if (cameAt <= lastUse.since) {
     return undefined;
   }
-  const [holder] = view.byName('service', data.holder);
   const isOfSameStack = lastUse.stack !== '' && stackOf(spec) === lastUse.stack;
   const departure = (change: Change | undefined, isCertain: boolean): Departure | undefined =>
     change && { data, service: spec.name, change, ...(!isCertain && { isUncertain: true }) };
