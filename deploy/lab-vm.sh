@@ -263,8 +263,9 @@ raise_hosts() { # COUNT [NAMESPACE-HOST…]
 command_mixed() { # MACHINES
   [[ $1 =~ ^[1-9]$ ]] || die "mixed needs the number of machines, 1 to 9"
   local host role availability
-  [ ! -e "$STATE/layout" ] || die "the lab is up already: use it, or end it first (down)"
   raise_hosts $((${#MIXED_MANAGERS[@]} + $1)) "${MIXED_MANAGERS[@]}"
+  [ "$(skein_on h1 info --format '{{.Swarm.LocalNodeState}}')" = inactive ] ||
+    die "the lab has a swarm already: use that, or end the lab first (down)"
   skein_on h1 swarm init --advertise-addr "$SUBNET.1" --availability drain --dispatcher-heartbeat $MIXED_HEARTBEAT >/dev/null
   for host in $(hosts | tail -n +2); do
     if is_namespace "$host"; then role=manager availability=drain; else role=worker availability=active; fi
