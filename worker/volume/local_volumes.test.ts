@@ -31,6 +31,18 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 describe('local volumes', () => {
+  it('tell every part of a removal, also if one of them fails', async () => {
+    const told: string[] = [];
+    volumes.onRemoved(async ({ name }) => {
+      told.push(`marks: ${name}`);
+      throw new Error('the disk is full');
+    });
+    volumes.onRemoved(async ({ name }) => void told.push(`databases: ${name}`));
+    await volumes.create({ name: 'data', labels: {}, options: {} });
+    await volumes.remove('data');
+    expect(told).toEqual(['marks: data', 'databases: data']);
+  });
+
   it('are created once, and survive a restart', async () => {
     const made = await volumes.create({ name: 'data', labels: { a: 'b' }, options: {} });
     expect(await volumes.create({ name: 'data', labels: {}, options: {} })).toEqual(made);

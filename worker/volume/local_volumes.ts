@@ -97,8 +97,8 @@ export class LocalVolumes {
   private readonly projects = new WorkQueue();
   private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
   private mirrors: MirrorHooks | undefined;
-  private afterRemoval: (volume: LocalVolume) => Promise<void> = async () => undefined;
-  private afterInstall: (volume: LocalVolume) => Promise<void> = async () => undefined;
+  private readonly afterRemoval: ((volume: LocalVolume) => Promise<void>)[] = [];
+  private readonly afterInstall: ((volume: LocalVolume) => Promise<void>)[] = [];
 
   constructor(dependencies: LocalVolumesDependencies, options: LocalVolumesOptions) {
     const { clock, log, newMounter = () => new Mounter({ clock }) } = dependencies;
@@ -255,14 +255,14 @@ export class LocalVolumes {
     this.mirrors = mirrors;
   }
 
-  /** Names the work that follows each removal, before anybody hears of it. */
+  /** Adds work that follows each removal, before anybody hears of it. */
   onRemoved(work: (volume: LocalVolume) => Promise<void>): void {
-    this.afterRemoval = work;
+    this.afterRemoval.push(work);
   }
 
-  /** Names the work that follows each install, before anybody hears that it is done. */
+  /** Adds work that follows each install, before anybody hears that it is done. */
   onInstalled(work: (volume: LocalVolume) => Promise<void>): void {
-    this.afterInstall = work;
+    this.afterInstall.push(work);
   }
 
   /** Deletes the volume with its data. @throws SkeinError `volume-not-found`, `volume-in-use`, or a plugin's error */
@@ -311,7 +311,7 @@ export class LocalVolumes {
       }
       await syncDirectory(this.directory);
       const installed = await this.fromDisk(name);
-      await (installed && this.afterInstall(installed));
+      await (installed && Promise.all(this.afterInstall.map((work) => work(installed))));
       return (await this.records.get(aside)) === undefined ? '' : aside;
     });
   }
@@ -496,9 +496,11 @@ export class LocalVolumes {
     }
     await this.requireUnused(name);
     await this.records.remove(name);
-    await this.afterRemoval(volume).catch((error: unknown) =>
-      this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot note that a volume was removed'),
-    );
+    for (const work of this.afterRemoval) {
+      await work(volume).catch((error: unknown) =>
+        this.log.warn({ volume: name, error: errorMessage(error) }, 'cannot note that a volume was removed'),
+      );
+    }
     this.emitOf(volume, 'destroy');
     this.changed();
   }
