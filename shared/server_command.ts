@@ -46,7 +46,13 @@ const SERVERS: readonly Server[] = [
 /** Of Java and Erlang. */
 const MACHINES: ReadonlySet<string> = new Set(['java', 'beam', 'beam.smp']);
 /** These run the rest of their command line. */
-const WRAPPER = /entrypoint|^(?:tini|dumb-init|--)$/;
+const WRAPPER = /entrypoint|^(?:tini|dumb-init|--|exec|env|nohup)$/;
+/** The same, as the user that is their first argument. */
+const USER_SWITCH = /^(?:gosu|su-exec)$/;
+const ASSIGNMENT = /^\w+=/;
+const SHELL = /^(?:ba|a|da|z)?sh$/;
+/** `-c`, also among other letters, as in `-ec`. */
+const SCRIPT_FLAG = /^-[a-z]*c[a-z]*$/;
 /** With one of these, a server prints a text and ends. */
 const QUESTIONS: readonly string[] = ['--version', '-V', '--help', '-?'];
 
@@ -65,6 +71,24 @@ export function serverKind(words: readonly string[]): string | undefined {
   );
   const isTool = [...QUESTIONS, ...(server?.tools ?? [])].some((word) => words.includes(word));
   return isTool ? undefined : server?.kind;
+}
+
+/** Like `serverKind`, for a container's command. That may be a shell with a script, as in `sh -c "exec postgres"`. */
+export function startedKind(words: readonly string[]): string | undefined {
+  const flagAt = SHELL.test(programOf(words)) ? words.findIndex((word) => SCRIPT_FLAG.test(word)) : -1;
+  const script = flagAt < 0 ? undefined : words[flagAt + 1];
+  const commands = script === undefined ? [words] : commandsOf(script);
+  return commands.map(serverKind).find((kind) => kind !== undefined);
+}
+
+/** It is no shell: it splits at operators and blanks, and drops quotes and the keywords before a command. */
+function commandsOf(script: string): readonly (readonly string[])[] {
+  const isWord = (word: string) => !['', 'then', 'else', 'do'].includes(word);
+  return script
+    .replaceAll('\\\n', ' ')
+    .replace(/["']/g, '')
+    .split(/[;&|\n]/)
+    .map((command) => command.split(/\s+/).filter(isWord));
 }
 
 /** The kind of server that makes a file of this name. */
@@ -89,8 +113,12 @@ export function isSameProgram(a: Program, b: Program): boolean {
 
 /** The name of the first program that is no wrapper. An entrypoint script may be followed by a flag instead. */
 function programOf(words: readonly string[]): string {
-  const names = words.map((word) => (word.startsWith('-') ? word : lastPart(word)));
-  return names.find((name) => !WRAPPER.test(name)) ?? '';
+  const names = words
+    .filter((word) => !ASSIGNMENT.test(word))
+    .map((word) => (word.startsWith('-') ? word : lastPart(word)));
+  const isWrapping = (name: string, at: number) =>
+    WRAPPER.test(name) || USER_SWITCH.test(name) || USER_SWITCH.test(names[at - 1] ?? '');
+  return names.find((name, at) => !isWrapping(name, at)) ?? '';
 }
 
 function shortName(image: string): string {

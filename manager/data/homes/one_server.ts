@@ -14,7 +14,7 @@ import {
   isSameImage,
   isSameProgram,
   type Program,
-  serverKind,
+  startedKind,
 } from '../../../shared/server_command.ts';
 import { type DataUse, dataUses, nameFor, unsharedWrites } from '../../../shared/task_data.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -191,7 +191,7 @@ function unguardedTask(view: ReadView, task: Task, use: DataUse, database: Datab
 /** The managers do not know the command of an image. So two specs of one image also count if neither runs a tool. */
 function isSameServer(a: Program, b: Program): boolean {
   const runsNoTool = ({ words }: Program) =>
-    words.length === 0 || hasOnlyFlags(words) || serverKind(words) !== undefined;
+    words.length === 0 || hasOnlyFlags(words) || startedKind(words) !== undefined;
   return isSameProgram(a, b) || (isSameImage(a, b) && runsNoTool(a) && runsNoTool(b));
 }
 

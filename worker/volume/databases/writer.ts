@@ -2,7 +2,7 @@
 import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { SHARED_WRITES_LABEL, WAIT_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { cleanTarget } from '../../../shared/mount_target.ts';
-import { hasOnlyFlags, serverKind } from '../../../shared/server_command.ts';
+import { hasOnlyFlags, startedKind } from '../../../shared/server_command.ts';
 import { labelFlag } from '../../../shared/task_data.ts';
 import type { Writer } from './api.ts';
 
@@ -39,6 +39,6 @@ export function describeWriter(facts: ContainerFacts): Writer | undefined {
     };
   });
   const program = { image: spec.image, imageId: image.id, words };
-  const kind = serverKind(hasOnlyFlags(words) ? [...image.cmd, ...words] : words);
+  const kind = startedKind(hasOnlyFlags(words) ? [...image.cmd, ...words] : words);
   return folders.length === 0 ? undefined : { id, name, task, program, kind, folders };
 }
