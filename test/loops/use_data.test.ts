@@ -54,7 +54,7 @@ it('the node gets the order until it reports the mark, and the task takes no oth
   const orders: MarkOrder[] = [];
   scene.volumes.marks.connect((_, sent) => orders.push(...sent));
   scene.files.set(`n1 ${ASIDE}`, 'files');
-  expect(await scene.use([ASIDE])).toContain('is set aside as data.before-ID');
+  expect(await scene.use([ASIDE])).toContain('is set aside under a new name');
   scene.volumes.marks.replace('n1', []);
   await scene.pass();
   const mark = markOf(recordOn('n1')) ?? expect.fail('no mark');

@@ -50,6 +50,8 @@ function lossOf({ name, chosen, own, replaced, isEmpty }: Piece, site: Site): st
 function restOf({ name, chosen, replaced }: Piece, tense: 'is' | 'will be'): string {
   const left = replaced.length === 0 ? '' : ` The copy on ${hostsText(replaced)} ${tense} left there.`;
   const aside =
-    chosen === name ? '' : ` What had that name on this node ${tense} set aside as ${name}.before-ID.`;
+    chosen === name
+      ? ''
+      : ` What had that name on this node ${tense} set aside under a new name, which \`skein volume ls --cluster\` shows.`;
   return `${left}${aside}`;
 }
