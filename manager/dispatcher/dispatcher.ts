@@ -352,7 +352,10 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
         leaderState.distribution.resync(session);
         return;
       case 'leaving':
-        writeLeaving(this.store, session.nodeId).catch((error: unknown) => session.queue.fail(error));
+        // A clone that leaves must not drain its original.
+        if (!leaderState.twins.isContested(session.nodeId)) {
+          writeLeaving(this.store, session.nodeId).catch((error: unknown) => session.queue.fail(error));
+        }
         return;
       case 'encryption':
         checkEncryption(message.encryption);

@@ -198,7 +198,7 @@ function checkTwins(node: Node, now: number): readonly Finding[] {
       node: '',
       subject: { kind: 'node', name: node.id },
       aspect: 'twins',
-      problem: `Two hosts have the id of node ${node.id}: ${twins.hosts.join(' and ')}. They take its tasks from each other. Switch off the one that is a clone. To make it a node of its own, run \`skein swarm leave --force\` there while it cannot reach the managers, and let it join.`,
+      problem: `Two hosts have the id of node ${node.id}: ${twins.hosts.join(' and ')}. They take its tasks from each other. Switch off the one that is a clone, or run \`skein swarm leave --force\` on it.`,
       command: `skein node ps ${node.id}`,
     },
   ];

@@ -35,3 +35,14 @@ it('the doctor names two hosts that take a session from each other, until one is
 it('a host that connects again and again, or gets another address, is no twin', async () => {
   expect(await findingsAfter('1', '1', '1', '2', '2', '2')).toEqual([[], []]);
 });
+
+it.each([
+  ['a clone that leaves does not drain its original', '192.0.2.2', 'active'],
+  ['a host that leaves in its second session is drained', '192.0.2.1', 'drain'],
+])('%s', async (_title, address, availability) => {
+  const { dispatcher, store, clock, connect } = await setUpCluster(1);
+  await connect('n1');
+  new TestAgent(dispatcher, 'n1', 'cluster', address).register().say({ kind: 'leaving' });
+  await clock.advance(100);
+  expect(store.view.get('node', 'n1')?.spec.availability).toBe(availability);
+});

@@ -40,6 +40,12 @@ export class Twins {
     return turns.length === TURNS ? [...new Set(turns.map((turn) => turn.host))].sort() : undefined;
   }
 
+  /** True if two hosts have had the node's session within the last minute. */
+  isContested(nodeId: Id): boolean {
+    const last = this.turns.get(nodeId)?.at(-1);
+    return last !== undefined && this.clock.monotonic() - last.at < MEMORY_MS;
+  }
+
   forget(nodeId: Id): void {
     this.turns.delete(nodeId);
   }
