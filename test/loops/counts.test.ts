@@ -4,6 +4,7 @@ import { replaceManagers } from '../../manager/data/backups/restore.ts';
 import { dataJobs } from '../../manager/data/backups/backup_plan.ts';
 import { countsOn, RAISE_EVERY_MS } from '../../manager/data/homes/counts.ts';
 import { copiesOf, copyOn } from '../../manager/data/homes/records.ts';
+import { MAX_CHANGES_PER_TRANSACTION } from '../../manager/store/api.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { node } from '../support/objects.ts';
 import { CountingNodes, idleCommits } from './counting_nodes.ts';
@@ -145,10 +146,10 @@ it('a mark of 1.2.0 begins to count once every manager can store that, also with
   await nodes.stop();
 });
 
-it('the idle leader commits no more for 250 written volumes than for 10', async () => {
-  const idleMs = 2 * RAISE_EVERY_MS;
-  expect([await idleCommits(10, idleMs), await idleCommits(250, idleMs)]).toMatchObject([
-    { commits: 2, lowestCount: 3 },
-    { commits: 2, lowestCount: 3 },
+it('the idle leader commits once for all counters of a node, also if they are more than a transaction has changes', async () => {
+  const many = MAX_CHANGES_PER_TRANSACTION + 10;
+  expect([await idleCommits(10, RAISE_EVERY_MS), await idleCommits(many, RAISE_EVERY_MS)]).toEqual([
+    { commits: 1, counters: 10, lowestCount: 2 },
+    { commits: 1, counters: many, lowestCount: 2 },
   ]);
 });

@@ -6,6 +6,9 @@ import { sightingsOf } from '../../manager/alerts/sightings.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { mirrorMetrics } from '../../manager/metrics/mirror_metrics.ts';
 import { handOver } from '../../manager/data/mirrors/hand_over.ts';
+import { learned } from '../../manager/data/mirrors/learn.ts';
+import { countsOn } from '../../manager/data/homes/counts.ts';
+import type { MarkOrder } from '../../shared/model/volumes/mark.ts';
 import { inNextEpoch, originAtHome, putMirror } from '../../manager/data/homes/mirror_records.ts';
 import { summarizeService } from '../../manager/overview/summaries.ts';
 import { Timeline } from '../../manager/overview/timeline.ts';
@@ -385,4 +388,51 @@ it('a failover is in the timeline, the events, the page and the metrics, and the
     `skein_mirror_size_bytes{name="data",home="n2"} ${SIZE}`,
   ]);
   expect(JSON.stringify([moments, events, Mirrors, mirrors, await copies()])).not.toContain(LINK_KEY);
+});
+
+describe('the mark of a mirrored volume', () => {
+  /** @param count undefined: the node has release 1.2.0 */
+  async function reportMark(nodeId: string, count?: number): Promise<void> {
+    const mark = scene.running('db')[0]?.data?.[0]?.mark ?? scene.volumes.marks.get('n1', 'data')?.mark;
+    if (mark !== undefined) {
+      scene.volumes.marks.replace(nodeId, [
+        { name: 'data', mark, state: 'current', ...(count !== undefined && { count }) },
+      ]);
+    }
+    await scene.pass();
+  }
+
+  it('begins to count after an upgrade, and its task runs on', async () => {
+    const orders: MarkOrder[] = [];
+    const tasks = scene.running('db');
+    await mirrored();
+    report('n1', { inside: record().held });
+    await reportMark('n1');
+    scene.volumes.marks.connect((_nodeId, more) => orders.push(...more));
+    await reportMark('n1', 0);
+    expect(orders[0]).toMatchObject({ action: 'raise', name: 'data', count: 0 });
+    await reportMark('n1', 1);
+    expect(countsOn(scene.store.view, 'n1')).toMatchObject([{ name: 'data', count: 1 }]);
+    expect(scene.running('db')).toEqual(tasks);
+  });
+
+  it.each([
+    ['the last counter is the home', 2, { home: { nodeId: 'n3' }, former: [] }],
+    [
+      'a lower counter gives its disk up',
+      1,
+      { home: { nodeId: 'n1' }, former: [{ nodeId: 'n3', keepsFiles: true }] },
+    ],
+  ])('says who has the id of a home that is down: a host with %s', async (_title, count, expected) => {
+    await mirrored();
+    await reportMark('n1', 2);
+    await scene.setNode('n1', { state: 'down' });
+    const next = () => {
+      report('n3', { role: 'home', selfId: 'n1' });
+      return scene.store.update((tx) => learned({ tx, places: scene.volumes }, record()));
+    };
+    expect(await next()).toEqual(record());
+    await reportMark('n3', count);
+    expect(await next()).toMatchObject(expected);
+  });
 });
