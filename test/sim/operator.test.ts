@@ -23,6 +23,8 @@ it(`no command and no advice loses a row in ${SEEDS} histories from seed ${FROM}
     undone: 0,
     restoredStates: 0,
     adviceTaken: 0,
+    returns: 0,
+    clones: 0,
   };
   for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
     const { violation, stats } = await operate({ seed });

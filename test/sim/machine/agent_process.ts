@@ -112,6 +112,10 @@ export class AgentProcess {
     this.keeper.start();
   }
 
+  get isConnected(): boolean {
+    return this.agent.connection().state === 'connected';
+  }
+
   /** The assignments that the agent holds now. */
   get assignments(): AssignmentSet | undefined {
     return Reflect.get(this.agent, 'assignments') as AssignmentSet | undefined;

@@ -39,7 +39,13 @@ export class DataDisk {
 
   /** As a snapshot or a clone has it. Files keep their inodes. */
   copy(): DataDisk {
-    return Object.assign(new DataDisk(), structuredClone({ ...this }));
+    return new DataDisk().load(this);
+  }
+
+  /** Replaces all content by a copy. Later files get inodes that this disk never had, because of their time of birth. */
+  load(other: DataDisk): this {
+    const inodes = Math.max(this.inodes, other.inodes);
+    return Object.assign(this, structuredClone({ ...other }), { inodes });
   }
 
   /** Also if they are hidden, or their disk is missing. */

@@ -1,5 +1,6 @@
 // The end of a mirror's history. All faults are over, and the mirror must become current. Then one host dies for good, and a
 // task must serve again.
+import { countsOn } from '../../../manager/data/homes/counts.ts';
 import { openChanges } from '../../../manager/data/homes/mirror_records.ts';
 import { Violation } from '../world.ts';
 import type { MirrorDay } from './day.ts';
@@ -84,7 +85,15 @@ export class Evening {
   private isCurrent(): boolean {
     const { record } = this.day;
     const isHome = this.servers.last?.host === this.day.hostOf('home');
-    return record?.state === 'current' && record.held.length > 0 && isHome && this.isIdle();
+    return record?.state === 'current' && record.held.length > 0 && isHome && this.isIdle() && this.counts();
+  }
+
+  /** Also the generation that a failover or a swap has begun. */
+  private counts(): boolean {
+    const { home, held = [] } = this.day.record ?? {};
+    const view = this.day.hostOf('leader')?.manager?.parts.store.view;
+    const counts = view === undefined || home === undefined ? [] : countsOn(view, home.nodeId);
+    return held.every(({ origin }) => counts.some(({ mark }) => mark.origin === origin));
   }
 
   private isOff(): boolean {

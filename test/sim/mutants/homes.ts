@@ -12,6 +12,7 @@ import { isFolder, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/vol
 import type { BackupJob } from '../../../shared/protocol/backup.ts';
 import { ServerGuard } from '../../../worker/volume/databases/server_guard.ts';
 import type { DataNote } from '../../../worker/volume/marks/api.ts';
+import { Counters } from '../../../worker/volume/marks/counters.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
 import type { DataDisk } from '../machine/data_disk.ts';
 import { SimMarkStorage } from '../machine/mark_storage.ts';
@@ -159,6 +160,30 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     seed: 5,
     hasOperator: true,
     breakIt: () => patch(DataMarks.prototype, 'list', () => async () => []),
+  },
+  {
+    name: 'does not count the start of a task',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    steps: stepsOf(2_000, 'back-to-snapshot'),
+    breakIt: () => patch(DataMarks.prototype, 'count', () => async () => new Map()),
+  },
+  {
+    name: 'starts a task on a disk whose counter is lower than that of the store',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    steps: stepsOf(2_000, 'snapshot', 'back-up', 'back-to-snapshot'),
+    breakIt: () => patch(Counters.prototype, 'expect', () => () => undefined),
+  },
+  {
+    name: 'does not count on when a clone joins',
+    rules: ['rows-served'],
+    seed: 2,
+    hasOperator: true,
+    steps: stepsOf(20_000, 'clone', 'leave'),
+    breakIt: () => patch(DataMarks.prototype, 'raiseAll', () => async () => undefined),
   },
   {
     name: 'lets the constraints of a deploy give up data',

@@ -277,6 +277,8 @@ export class BackupCommands {
         throw backupFailed(`there is no ${name}`);
       }
       rows.set(name, files.rows);
+      const account = this.terminal.ledger.of(name);
+      account.milestones += Number(files === account.files);
     }
     const key = `part${this.orders}`;
     const paths = new Map(order.names.map((name) => [name, name]));

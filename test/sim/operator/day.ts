@@ -9,6 +9,7 @@ import type { Host } from '../machine/host.ts';
 import { followAdvice, waitsIn } from './advice.ts';
 import { type Application, constraintsOf } from './applications.ts';
 import { BackupCommands } from './backup_commands.ts';
+import { DiskCommands } from './disk_commands.ts';
 import { HostCommands } from './host_commands.ts';
 import type { Account } from './ledger.ts';
 import { type Client, ServiceCommands } from './service_commands.ts';
@@ -40,6 +41,7 @@ export class Day {
   readonly services: ServiceCommands;
   readonly volumes: VolumeCommands;
   readonly hosts: HostCommands;
+  readonly disks: DiskCommands;
   readonly state: StateCommands;
   readonly backups: BackupCommands;
   adviceTaken = 0;
@@ -53,6 +55,7 @@ export class Day {
     this.services = new ServiceCommands(terminal, this.stacks);
     this.volumes = new VolumeCommands(terminal);
     this.hosts = new HostCommands(terminal);
+    this.disks = new DiskCommands(terminal, this.hosts);
     this.backups = new BackupCommands(terminal);
     this.state = new StateCommands(terminal, this.hosts);
   }
@@ -61,6 +64,7 @@ export class Day {
     return {
       ...this.backups.counts,
       ...this.stacks.counts,
+      ...this.disks.counts,
       restoredStates: this.state.restored,
       adviceTaken: this.adviceTaken,
     };
@@ -175,6 +179,9 @@ export class Day {
     },
     'disk-missing': ({ host, holder, dice }) => this.hosts.reboot(dice < 0.8 ? holder : host, 'without'),
     'disk-returns': () => this.returnDisks(),
+    snapshot: ({ holder }) => this.disks.snapshot(holder),
+    'back-to-snapshot': ({ holder }) => this.disks.goBack(holder),
+    clone: ({ holder }) => this.disks.clone(holder),
     advice: async ({ where, dice }) => {
       const wait = pick(await waitsIn(this.terminal), where);
       return wait && followAdvice(this, wait, dice < 0.4);

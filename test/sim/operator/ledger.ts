@@ -20,6 +20,8 @@ export class Account {
   rows: readonly number[] = [];
   /** The copy that has them. */
   files: Files | undefined;
+  /** The starts and backups on the promised copies. A disk from before the last one must not pass for the home. */
+  milestones = 0;
   /** A backup that the present state has recorded has some of them. */
   hasBackup = false;
   /** Tasks of data that was given up. A node that is cut off may still run them. */
@@ -153,6 +155,7 @@ export class Ledger {
         const what = `${task.name} on ${task.nodeId} and ${other.name} on ${other.nodeId} serve ${account.name}`;
         this.violate(account, 'one-server', what);
       }
+      account.milestones += 1;
       this.counts.homecomings += Number(account.rows.length > 0);
       this.serve(task, account, files);
     }

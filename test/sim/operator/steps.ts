@@ -29,6 +29,9 @@ const WEIGHTS = {
   'host-dies': 1,
   'disk-missing': 2,
   'disk-returns': 2,
+  snapshot: 2,
+  'back-to-snapshot': 1,
+  clone: 1,
   advice: 5,
 } as const;
 
