@@ -141,7 +141,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
     const files = await eventually('the disk is set aside', WAIT_MS, () =>
       shell(
         Home,
-        'mkdir -p /tmp/read && mount -t ext4 -o loop /var/lib/skein/mirrors/*.aside-*/data.img /tmp/read && ls /tmp/read/shop_data/_data',
+        'modprobe loop && mkdir -p /tmp/read && mount -t ext4 -o loop /var/lib/skein/mirrors/*.aside-*/data.img /tmp/read && ls /tmp/read/shop_data/_data',
       ),
     );
     expect(files).toContain('PG_VERSION');
