@@ -133,7 +133,7 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'starts a task on whatever data its node has',
     rules: ['rows-served'],
-    seed: 4,
+    seed: 5,
     hasOperator: true,
     breakIt: () =>
       patch(DataMarks.prototype, 'judge', (original) => {
@@ -145,8 +145,9 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'takes the folder of a returning disk for the one that it hides',
     rules: ['rows-served'],
-    seed: 181,
+    seed: 7,
     hasOperator: true,
+    steps: stepsOf(2_000, 'back-up', 'disk-missing', 'restore-volume', 'disk-returns'),
     breakIt: () =>
       patch(DataMarks.prototype, 'write', (original) => {
         return function write(this: DataMarks, name: string, { formerPlaces: _, ...note }: DataNote) {
@@ -157,8 +158,9 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'does not know a host that joins again by its marks',
     rules: ['no-needless-wait', 'safe-advice'],
-    seed: 5,
+    seed: 2,
     hasOperator: true,
+    steps: stepsOf(2_000, 'leave', 'join'),
     breakIt: () => patch(DataMarks.prototype, 'list', () => async () => []),
   },
   {
@@ -188,14 +190,14 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'lets the constraints of a deploy give up data',
     rules: ['rows-served'],
-    seed: 6,
+    seed: 9,
     hasOperator: true,
     breakIt: () => changeRequests((request) => ({ ...request, isTyped: true })),
   },
   {
     name: 'lets new backups push out the last one of a generation',
     rules: ['backups-last'],
-    seed: 36,
+    seed: 41,
     hasOperator: true,
     breakIt: () =>
       patch(BackupMaker.prototype, 'plan', (original) => {
@@ -271,8 +273,9 @@ export const HOME_MUTANTS: readonly Mutant[] = [
   {
     name: 'moves a volume without a pass after the stop',
     rules: ['moves-whole'],
-    seed: 4,
+    seed: 2,
     hasOperator: true,
+    steps: stepsOf(2_000, 'move'),
     breakIt: () =>
       patch(MoveAttempt.prototype, 'pass', (original) => {
         return function pass(this: MoveAttempt, isFinal: boolean, bytes: number) {
