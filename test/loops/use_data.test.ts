@@ -7,6 +7,7 @@ import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { dataClaim } from '../../shared/model/operation.ts';
 import type { MarkOrder } from '../../shared/model/volumes/mark.ts';
 import { markOf } from '../../shared/model/volumes/volume.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { commandsIn, DataScene, using } from './data_scene.ts';
 
 const ASIDE = 'data.before-abcd1234';
@@ -47,6 +48,12 @@ it('a left copy becomes the home as a new generation, and the former home is lef
   await scene.type('skein volume use data');
   expect([scene.where(), scene.copies()]).toEqual(['n1', { n1: 'home', n2: 'left' }]);
   expect(markOf(recordOn('n1'))).toMatchObject({ id: before.id, generation: before.generation + 1 });
+});
+
+it('a former home has the present name of its node', async () => {
+  await moved();
+  await scene.store.update((tx) => putCopy(tx, 'data', { ...recordOn('n2'), hostname: 'clone' }));
+  expect(await scene.use(['data'])).toContain(`The copy on ${hostOf('n2')} is left there.`);
 });
 
 it('the node gets the order until it reports the mark, and the task takes no other files meanwhile', async () => {

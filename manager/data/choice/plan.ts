@@ -108,7 +108,12 @@ function pieceOf(sources: ChoiceSources, chosen: string, site: Site): Piece {
   const name = nameFor(view, chosen);
   const own = bindingCopies(view, name).find(({ nodeId }) => nodeId === site.nodeId);
   const isEmpty = findings.get(chosen)?.get(site.nodeId)?.isEmptyFolder === true;
-  return { name, chosen, own, replaced: replacedBy(sources, { name, chosen, own }, site), isEmpty };
+  // A record may have the name of a clone that had this node's id for a while.
+  const replaced = replacedBy(sources, { name, chosen, own }, site).map((copy) => ({
+    ...copy,
+    hostname: view.get('node', copy.nodeId)?.description?.hostname ?? copy.hostname,
+  }));
+  return { name, chosen, own, replaced, isEmpty };
 }
 
 /** Another service may have data of its own under this name. Its home ends only if the choice can mean nothing else. */
