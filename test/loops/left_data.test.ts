@@ -256,9 +256,19 @@ describe('a successor', () => {
     await report('s_data', 'database');
     await remove('s_db');
     expect(await deploy('other_db', { image: 'mysql:8', volumes: ['other_data:/db'] })).toEqual([]);
+    expect(await deploy('wiki_db', { env: ['DB=wiki'], volumes: ['wiki_data:/db'] })).toEqual([]);
     expect(await deploy('new_db', { volumes: ['new_data:/db'] })).toHaveLength(1);
     expect(await findings()).toEqual([expect.stringMatching(/^critical: new_db .* mount s_data at \/db/)]);
     await deploy('new_db');
+    expect(await findings()).toEqual([]);
+  });
+
+  it("of another application is not told of the image's volume of a removed stack", async () => {
+    const cache = { image: 'redis:7', volumes: [], declares: ['/data'] };
+    await deploy('cloud_redis', cache);
+    await report('cloud_redis-data', 'database');
+    await remove('cloud_redis');
+    expect(await deploy('monitor_redis', cache)).toEqual([]);
     expect(await findings()).toEqual([]);
   });
 });

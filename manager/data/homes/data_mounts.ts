@@ -1,4 +1,5 @@
 // Reads from a spec where a service has its data, and where its image and its settings expect data. Pure.
+import { createHash } from 'node:crypto';
 import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { IMAGE_PATHS_LABEL, imageTargets } from '../../../shared/api/stack_names.ts';
 import { isImageVolume } from '../../../shared/image_volumes.ts';
@@ -10,6 +11,9 @@ import { cleanTarget } from '../../../shared/mount_target.ts';
 import { labelFlag, nameFor, sourceOf } from '../../../shared/task_data.ts';
 import type { ReadView } from '../../store/api.ts';
 import { nextTask } from './next_task.ts';
+
+/** Hexadecimal digits. */
+const DIGEST_LENGTH = 16;
 
 export interface DataMount {
   /** Of the volume, or the path of the folder on its node. */
@@ -76,6 +80,12 @@ export function pathsNamedBy({ task: { container } }: ServiceSpec): readonly str
     .flatMap((text) => text.split(/[\s=]/))
     .filter((word) => word.startsWith('/'))
     .map(cleanTarget);
+}
+
+/** Equal for two services with the same environment and command. */
+export function settingsOf({ task: { container } }: ServiceSpec): string {
+  const settings = JSON.stringify([container.env.toSorted(), container.command, container.args]);
+  return createHash('sha256').update(settings).digest('hex').slice(0, DIGEST_LENGTH);
 }
 
 export function isWithin(path: string, folder: string): boolean {

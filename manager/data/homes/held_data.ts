@@ -9,7 +9,14 @@ import { hasFiles } from '../../../shared/model/volumes/node_volumes.ts';
 import type { Copy, LastUse, Writer } from '../../../shared/model/volumes/volume.ts';
 import { absence } from '../../../shared/task_volumes.ts';
 import type { ReadView } from '../../store/api.ts';
-import { type DataMount, imagePathsOf, isSameRepository, mountsOf, stackOf } from './data_mounts.ts';
+import {
+  type DataMount,
+  imagePathsOf,
+  isSameRepository,
+  mountsOf,
+  settingsOf,
+  stackOf,
+} from './data_mounts.ts';
 import { type Departure, departureOf, type HeldData } from './left_data.ts';
 import { nextTasks } from './next_task.ts';
 import { type CopyRecord, copiesOf, hasStarted, isCopyRecord, writerOf } from './records.ts';
@@ -107,8 +114,9 @@ function nextUse(view: ReadView, name: string, home: Copy, writer: Writer, now: 
   const next = isData ? useOf(service, mount, last.since) : undefined;
   // The node reports the volumes of a new tag only after its start. Until then the rule needs the old tag.
   const isOnlyNewTag =
-    same({ ...next, image: last.image }, last) && isSameRepository(next?.image ?? '', last.image);
-  return isOnlyNewTag ? last : next;
+    same({ ...next, image: last.image, settings: last.settings }, last) &&
+    isSameRepository(next?.image ?? '', last.image);
+  return isOnlyNewTag && next !== undefined ? { ...next, image: last.image } : next;
 }
 
 function useOf({ spec }: Service, { path }: DataMount, since: number): LastUse {
@@ -117,6 +125,7 @@ function useOf({ spec }: Service, { path }: DataMount, since: number): LastUse {
     stack: stackOf(spec),
     image: spec.task.container.image,
     imagePaths: imagePathsOf(spec),
+    settings: settingsOf(spec),
     since,
   };
 }

@@ -14,6 +14,7 @@ import {
   isWithin,
   mountsOf,
   pathsNamedBy,
+  settingsOf,
   stackOf,
 } from './data_mounts.ts';
 import { bindingCopies, writerOf } from './records.ts';
@@ -162,7 +163,10 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
 
   // The project's folder is renamed, and so the stack and all its volumes.
   const isAfterRemoval = holder === undefined && cameAt >= endedAt;
-  const isRenamedStack = isAfterRemoval && hasSameKeys(data, service, mount);
+  // Many applications have a `db` with `data`, or a plain Redis. So the file must name the volume, and the settings be the same.
+  const isSameFile =
+    hasSameKeys(data, service, mount) && !mount.isOfImage && settingsOf(spec) === lastUse.settings;
+  const isRenamedStack = isAfterRemoval && isSameFile;
   return isRenamedStack ? departure({ kind: 'volume', name: mount.name }, true) : undefined;
 }
 

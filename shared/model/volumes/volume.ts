@@ -85,6 +85,8 @@ export interface LastUse {
   readonly image: string;
   /** The known VOLUMEs of that image. */
   readonly imagePaths: readonly string[];
+  /** A digest of the environment and the command. */
+  readonly settings: string;
   /** When the leader first heard of files. */
   readonly since: number;
   /** When the service was removed. */

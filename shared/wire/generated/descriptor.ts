@@ -156,7 +156,7 @@ export const MESSAGES = {
   JoinTokens: {"fields":{"worker":{"type":"string","id":1},"manager":{"type":"string","id":2}}},
   KeptImage: {"fields":{"id":{"type":"string","id":1},"likeness":{"type":"string","id":2},"architecture":{"type":"string","id":3},"origin":{"type":"ImageOrigin","id":4},"names":{"rule":"repeated","type":"ImageName","id":5}}},
   KeptImages: {"fields":{"images":{"rule":"repeated","type":"KeptImage","id":1},"isRemoving":{"type":"bool","id":2}}},
-  LastUse: {"oneofs":{"_endedAtUs":{"oneof":["endedAtUs"]}},"fields":{"path":{"type":"string","id":1},"stack":{"type":"string","id":2},"image":{"type":"string","id":3},"imagePaths":{"rule":"repeated","type":"string","id":4},"sinceUs":{"type":"int64","id":5},"endedAtUs":{"type":"int64","id":6,"options":{"proto3_optional":true}}}},
+  LastUse: {"oneofs":{"_endedAtUs":{"oneof":["endedAtUs"]}},"fields":{"path":{"type":"string","id":1},"stack":{"type":"string","id":2},"image":{"type":"string","id":3},"imagePaths":{"rule":"repeated","type":"string","id":4},"sinceUs":{"type":"int64","id":5},"endedAtUs":{"type":"int64","id":6,"options":{"proto3_optional":true}},"settings":{"type":"string","id":7}}},
   LeavingReplica: {"fields":{"taskId":{"type":"string","id":1},"waitMs":{"type":"uint32","id":2}}},
   LeftData: {"fields":{"text":{"type":"string","id":1},"replaced":{"type":"string","id":2}}},
   ListConfigsResponse: {"fields":{"configs":{"rule":"repeated","type":"Config","id":1}}},

@@ -35,12 +35,14 @@ function encodeLastUse({ since, endedAt, ...use }: LastUse): Encoded<LastUse__Ou
   };
 }
 
-function decodeLastUse({ path, stack, image, imagePaths, sinceUs, endedAtUs }: LastUse__Output): LastUse {
+function decodeLastUse(use: LastUse__Output): LastUse {
+  const { path, stack, image, imagePaths, settings, sinceUs, endedAtUs } = use;
   return {
     path,
     stack,
     image,
     imagePaths,
+    settings,
     since: decodeTime(sinceUs, 'LastUse.since'),
     ...(endedAtUs !== undefined && { endedAt: decodeTime(endedAtUs, 'LastUse.ended_at') }),
   };

@@ -526,7 +526,15 @@ const moveWork = record<MoveWork>({
 });
 
 const lastUse = record<NonNullable<Writer['lastUse']>>(
-  { path: text, stack: text, image: text, imagePaths: fc.array(text), since: time, endedAt: time },
+  {
+    path: text,
+    stack: text,
+    image: text,
+    imagePaths: fc.array(text),
+    settings: text,
+    since: time,
+    endedAt: time,
+  },
   ['endedAt'],
 );
 

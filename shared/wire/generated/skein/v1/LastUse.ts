@@ -9,6 +9,7 @@ export interface LastUse {
   'imagePaths'?: (string)[];
   'sinceUs'?: (number | string | Long);
   'endedAtUs'?: (number | string | Long);
+  'settings'?: (string);
   '_endedAtUs'?: "endedAtUs";
 }
 
@@ -19,5 +20,6 @@ export interface LastUse__Output {
   'imagePaths': (string)[];
   'sinceUs': (number);
   'endedAtUs'?: (number);
+  'settings': (string);
   '_endedAtUs'?: "endedAtUs";
 }
