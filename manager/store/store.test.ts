@@ -242,7 +242,8 @@ describe('group commit', () => {
   });
 
   test('entries are split at the limit, in order', async () => {
-    const store = memoryStore();
+    // This clock stands still, because a group also ends when its slice of time is over.
+    const store = memoryStore({ clock });
     const sizes: number[] = [];
     store.watch((event) => {
       if (event.kind === 'commit') {
