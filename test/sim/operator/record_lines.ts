@@ -10,7 +10,10 @@ export function recordLines({ changes }: Commit): readonly string[] {
     .map(({ action, object }) => `${action === 'remove' ? 'forgets ' : ''}${lineOf(object)}`);
 }
 
-function lineOf({ spec, copy, move }: Volume): string {
+function lineOf({ spec, copy, move, counts }: Volume): string {
+  if (counts !== undefined) {
+    return `counters: ${counts.map(({ name, count }) => `${name} ${count}`).join(', ')}`;
+  }
   if (copy === undefined) {
     return `move of ${move?.names.join()} to ${move?.to.nodeId}: ${move?.phase} ${move?.error}`;
   }
