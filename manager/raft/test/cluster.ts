@@ -26,11 +26,13 @@ export class ListMachine implements StateMachine {
     this.items.push(Buffer.from(entry.data).toString());
   }
 
-  *snapshot(): Iterable<Uint8Array> {
-    const captured = [...this.items];
-    for (let at = 0; at < captured.length; at += 100) {
-      yield Buffer.from(`${captured.slice(at, at + 100).join('\n')}\n`);
+  /** No generator, because that would capture the items only at its first read, when later entries may be applied. */
+  snapshot(): Iterable<Uint8Array> {
+    const chunks: Uint8Array[] = [];
+    for (let at = 0; at < this.items.length; at += 100) {
+      chunks.push(Buffer.from(`${this.items.slice(at, at + 100).join('\n')}\n`));
     }
+    return chunks;
   }
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
