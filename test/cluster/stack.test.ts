@@ -228,7 +228,11 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     const inDb = (line: string) => folder.skein('exec last_db.1 sh -c', line);
     const idle = { ...BOX, volumes: ['idle:/idle'] };
     folder.write(compose({ db: db('1'), idle }, { volumes: { old: {}, idle: {} } }));
-    expect((await folder.attempt('stack deploy last')).stderr).toContain('last_db gets a home');
+    // `old` gives it a home already, so the label for caches would let it start without that too.
+    expect(await folder.attempt('stack deploy last')).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining('wait-for-data'),
+    });
     await inDb('busybox hostname >/db/name');
     const volumes = {
       old: { external: true, name: 'last_old' },
