@@ -140,6 +140,8 @@ command_up() { # SUITE
       for file in cpuset.mems cpuset.cpus; do
         [ ! -e "$group/$file" ] || [ ! -e "$group/$NAME/$file" ] || cat "$group/$file" >"$group/$NAME/$file"
       done
+      # As much as two daemons of a lab get (deploy/lab-common.sh). With the default, the labs beside this host starve it.
+      { echo 20480 >"$group/$NAME/cpu.shares" || echo 2000 >"$group/$NAME/cpu.weight" || true; } 2>/dev/null
       echo "$BASHPID" >"$group/$NAME/cgroup.procs"
     done
     exec setsid unshare --mount --uts --ipc --net --pid --cgroup --fork --propagation private \
