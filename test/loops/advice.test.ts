@@ -230,7 +230,7 @@ it('of two homes of one name, the advice moves the right one, and offers no copy
   expect(scene.copies('data')).toEqual({ n1: 'home', n2: 'left', n3: 'home' });
   await scene.setNode('n1', { state: 'down' });
   await scene.pass();
-  expect(await scene.waits()).toMatch(/^(?!.*from the copy).*waits for/);
+  expect(await scene.waits()).toMatch(/^(?!.*with the copy).*waits for/);
 });
 
 describe('the removal of a node', () => {

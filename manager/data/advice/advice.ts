@@ -323,7 +323,7 @@ function rescueWays(on: Case, target?: Site): readonly Way[] {
   if (spare === undefined) {
     return backups;
   }
-  const words = `go on from the copy on ${namesake ? 'the new ' : ''}${spare.hostname}, which may lack later writes, with`;
+  const words = `go on with the copy on ${namesake ? 'the new ' : ''}${spare.hostname}, which may lack later writes, with`;
   const copy = useWay({ ...on, names: group }, spare, words);
   const [own, left] = [recordOf(view, name, home), recordOf(view, name, spare)];
   // The home continues that copy, and has had no backup since it was left.
