@@ -80,6 +80,8 @@ const FEATURES = [
   'mirrors',
   // Marks that count, databases that a node has seen, data that a service has left, and the choice of a copy.
   'data-rules',
+  // The leader's list of findings, and what it rests on: answers of sites, checked backups, and every disk with data.
+  'findings',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { readAssets } from '../../cli/ui/assets.ts';
-import { Overview } from '../../manager/overview/overview.ts';
+import { Overview } from '../../manager/watch/overview/overview.ts';
 import type { Store } from '../../manager/store/api.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { memoryStore } from '../support/memory_store.ts';

@@ -9,8 +9,8 @@ import { excludeWarnings, wishOf } from '../../manager/data/backup_status/backup
 import { backupStatus } from '../../manager/data/backup_status/backups.ts';
 import { copiesOf } from '../../manager/data/homes/records.ts';
 import { putCopy } from '../support/put_copy.ts';
-import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
-import { summarizeService } from '../../manager/overview/summaries.ts';
+import { backupMetrics } from '../../manager/watch/metrics/backup_metrics.ts';
+import { summarizeService } from '../../manager/watch/overview/summaries.ts';
 import { leftOutLines } from '../../shared/api/backups.ts';
 import { PROJECT_PATH_LABEL } from '../../shared/api/shipped_files.ts';
 import { inSlices } from '../../shared/async/slices.ts';

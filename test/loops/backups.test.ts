@@ -9,7 +9,7 @@ import { backupStatus } from '../../manager/data/backup_status/backups.ts';
 import { bindingCopies } from '../../manager/data/homes/records.ts';
 import { changeHome, noRecord } from '../../manager/data/homes/change_home.ts';
 import { putCopy } from '../support/put_copy.ts';
-import { backupMetrics } from '../../manager/metrics/backup_metrics.ts';
+import { backupMetrics } from '../../manager/watch/metrics/backup_metrics.ts';
 import { inSlices } from '../../shared/async/slices.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { Fields } from '../../shared/json_fields.ts';

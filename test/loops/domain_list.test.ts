@@ -1,10 +1,10 @@
 // What people are told about domains: the manager's list, the doctor's findings, the page's stream and the metrics.
 import { expect, test } from 'vitest';
 import { checkDomains } from '../../shared/doctor/domain_checks.ts';
-import { certificateMetrics } from '../../manager/metrics/certificate_metrics.ts';
-import { certificateFaults } from '../../manager/overview/domain_faults.ts';
-import { listDomains } from '../../manager/overview/domains.ts';
-import { Overview } from '../../manager/overview/overview.ts';
+import { certificateMetrics } from '../../manager/watch/metrics/certificate_metrics.ts';
+import { certificateFaults } from '../../manager/watch/overview/domain_faults.ts';
+import { listDomains } from '../../manager/watch/overview/domains.ts';
+import { Overview } from '../../manager/watch/overview/overview.ts';
 import { atOnce } from '../../shared/async/slices.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';

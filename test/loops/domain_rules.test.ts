@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { EntryItems } from '../../manager/dispatcher/entry/entry_items.ts';
-import { listDomains } from '../../manager/overview/domains.ts';
+import { listDomains } from '../../manager/watch/overview/domains.ts';
 import type { WriteTransaction } from '../../manager/store/api.ts';
 import { neededFeature } from '../../manager/store/newer_state.ts';
 import { atOnce } from '../../shared/async/slices.ts';

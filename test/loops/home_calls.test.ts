@@ -1,9 +1,9 @@
 // What people see of data homes, and how they give one up: the real control API and loops, with simulated agents.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { checkCluster } from '../../shared/doctor/cluster_checks.ts';
-import { clusterMetrics } from '../../manager/metrics/cluster_metrics.ts';
-import { summarizeTask } from '../../manager/overview/summaries.ts';
-import { Unsent } from '../../manager/overview/unsent.ts';
+import { clusterMetrics } from '../../manager/watch/metrics/cluster_metrics.ts';
+import { summarizeTask } from '../../manager/watch/overview/summaries.ts';
+import { Unsent } from '../../manager/watch/overview/unsent.ts';
 import { inSlices } from '../../shared/async/slices.ts';
 import { systemClock } from '../../shared/clock.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';

@@ -1,17 +1,17 @@
 // What people see of a mirror, and what skein advises them: the real control API and loops. Its record and the reports of
 // its nodes are put in by hand.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { clusterFindings } from '../../manager/alerts/cluster_findings.ts';
-import { sightingsOf } from '../../manager/alerts/sightings.ts';
+import { clusterFindings } from '../../manager/watch/alerts/cluster_findings.ts';
+import { sightingsOf } from '../../manager/watch/alerts/sightings.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
-import { mirrorMetrics } from '../../manager/metrics/mirror_metrics.ts';
+import { mirrorMetrics } from '../../manager/watch/metrics/mirror_metrics.ts';
 import { handOver } from '../../manager/data/mirrors/hand_over.ts';
 import { learned } from '../../manager/data/mirrors/learn.ts';
 import { countsOn } from '../../manager/data/homes/counts.ts';
 import type { MarkOrder } from '../../shared/model/volumes/mark.ts';
 import { inNextEpoch, originAtHome, putMirror } from '../../manager/data/homes/mirror_records.ts';
-import { summarizeService } from '../../manager/overview/summaries.ts';
-import { Timeline } from '../../manager/overview/timeline.ts';
+import { summarizeService } from '../../manager/watch/overview/summaries.ts';
+import { Timeline } from '../../manager/watch/overview/timeline.ts';
 import { withMirrors } from '../../manager/rollouts/mirror_wait.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';

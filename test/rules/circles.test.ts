@@ -22,9 +22,9 @@ function circles(files: readonly SourceFile[], unitOf = (path: string) => path):
   return files.flatMap(({ path }) => visit(unitOf(path), []));
 }
 
-/** A folder of the manager, or of its wing for data. */
+/** A folder of the manager, or of one of its wings. */
 function folderOf(path: string): string {
-  return /^manager\/(?:data\/)?\w+(?=\/)/.exec(path)?.[0] ?? path;
+  return /^manager\/(?:data\/|watch\/)?\w+(?=\/)/.exec(path)?.[0] ?? path;
 }
 
 describe('imports', () => {

@@ -166,9 +166,9 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'manager/dispatcher': ['shared', 'manager/certificates/served.ts', 'manager/data/homes', 'manager/store'],
   'manager/images': ['shared', 'manager/store'],
-  'manager/logs': ['shared', 'manager/store'],
-  'manager/figures': ['shared', 'manager/store'],
-  'manager/history': ['shared', 'manager/overview/timeline.ts', 'manager/store'],
+  'manager/watch/logs': ['shared', 'manager/store'],
+  'manager/watch/figures': ['shared', 'manager/store'],
+  'manager/watch/history': ['shared', 'manager/watch/overview/timeline.ts', 'manager/store'],
   'manager/autoscaler': ['shared', 'manager/data/homes', 'manager/store'],
   'manager/control': [
     'shared',
@@ -186,13 +186,13 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/ca': ['shared', 'manager/certificates/checks.ts', 'manager/store'],
   'manager/certificates': ['shared', 'manager/store'],
   'manager/membership': ['shared', 'manager/store', 'manager/raft/api.ts'],
-  'manager/alerts': [
+  'manager/watch/alerts': [
     'shared',
     'manager/certificates/bundle.ts',
     'manager/channels',
     'manager/control',
     ...DATA_RULES,
-    'manager/overview/domains.ts',
+    'manager/watch/overview/domains.ts',
     'manager/raft/api.ts',
     'manager/stacks',
     'manager/store',
@@ -201,7 +201,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/data/backups': [
     'shared',
     'manager/access/warden.ts',
-    'manager/alerts/records.ts',
+    'manager/watch/alerts/records.ts',
     'manager/channels',
     'manager/control',
     'manager/operations',
@@ -213,7 +213,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'manager/channels': ['shared'],
   'manager/hosts': ['shared', 'manager/dispatcher', 'manager/raft'],
   'manager/leader': ['shared', 'manager/raft'],
-  'manager/metrics': [
+  'manager/watch/metrics': [
     'shared',
     'manager/certificates/status.ts',
     'manager/control',
@@ -222,7 +222,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'manager/raft',
     'manager/store',
   ],
-  'manager/overview': [
+  'manager/watch/overview': [
     'shared',
     'manager/certificates/status.ts',
     'manager/control',

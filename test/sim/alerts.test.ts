@@ -1,9 +1,9 @@
 // Alerts through elections, with the real managers and agents. The channel is a list in memory that answers slowly, so that
 // a leader can die between a message and its record.
 import { expect, it } from 'vitest';
-import type { Letter } from '../../manager/alerts/channels/api.ts';
-import { titleOf } from '../../manager/alerts/channels/words.ts';
-import type { ToldOutage } from '../../manager/alerts/outage.ts';
+import type { Letter } from '../../manager/watch/alerts/channels/api.ts';
+import { titleOf } from '../../manager/watch/alerts/channels/words.ts';
+import type { ToldOutage } from '../../manager/watch/alerts/outage.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import { soundFacts } from '../support/sound_facts.ts';
 import { localContext } from './machine/agent_process.ts';

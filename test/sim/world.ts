@@ -1,6 +1,6 @@
 // Virtual time, and one queue for all events. Events run one after the other, and all promises settle in between.
 // So a history depends only on its seed. It knows no nodes and no protocol.
-import type { OutageMemory } from '../../manager/alerts/outage.ts';
+import type { OutageMemory } from '../../manager/watch/alerts/outage.ts';
 import type { PartsDependencies } from '../../manager/parts.ts';
 import { SliceQueue } from '../../shared/async/slice_queue.ts';
 import { type Clock, sleepBy, type Timer } from '../../shared/clock.ts';

@@ -1,5 +1,5 @@
 // Samples of the history's entries.
-import type { Figure } from '../../manager/history/lines.ts';
+import type { Figure } from '../../manager/watch/history/lines.ts';
 import type { HistoryMoment } from '../../shared/api/history.ts';
 
 export function figure(Time: number, over: Partial<Figure> = {}): Figure {

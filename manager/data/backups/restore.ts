@@ -8,7 +8,7 @@ import type { Node } from '../../../shared/model/node.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import type { Random } from '../../../shared/random.ts';
 import { storeCodec } from '../../../shared/wire/objects/store.ts';
-import { skipUsedSerials } from '../../alerts/records.ts';
+import { skipUsedSerials } from '../../watch/alerts/records.ts';
 import { forgetNode, hasLiveTasks, orphanTasks } from '../../control/calls/nodes.ts';
 import { tieOf } from '../homes/claims.ts';
 import { localHomes } from '../backup_status/backups.ts';

@@ -1,7 +1,7 @@
 // Gives a stopped manager the history of a week, which no test can wait for.
-import { Archive } from '../../../manager/history/archive.ts';
-import { HOUR_MS } from '../../../manager/history/lines.ts';
-import { SLOT_MS, startOfStep } from '../../../manager/history/points.ts';
+import { Archive } from '../../../manager/watch/history/archive.ts';
+import { HOUR_MS } from '../../../manager/watch/history/lines.ts';
+import { SLOT_MS, startOfStep } from '../../../manager/watch/history/points.ts';
 import type { HistoryMoment } from '../../../shared/api/history.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { figure, moment } from '../../support/history.ts';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { crc32 } from 'node:zlib';
 import { readBackup } from '../../../manager/data/backups/restore.ts';
 import { openBackup, sealBackup } from '../../../manager/data/backups/format.ts';
-import { fileOf, readLines, writeLine } from '../../../manager/history/lines.ts';
+import { fileOf, readLines, writeLine } from '../../../manager/watch/history/lines.ts';
 import { readMember, writeMember } from '../../../manager/raft/member_file.ts';
 import { realDisk } from '../../../manager/raft/storage/disk.ts';
 import { FrameReader, frameRecord } from '../../../manager/raft/storage/frame.ts';

@@ -1,8 +1,8 @@
 // Simulates a manager process: the real parts of `manager/running_manager.ts` on a simulated disk and network.
 // Certificates, sockets and TLS are left out, and the simulated network says who calls.
 
-import { OutageWatch } from '../../../manager/alerts/outage_watch.ts';
-import { AlertCalls } from '../../../manager/alerts/service.ts';
+import { OutageWatch } from '../../../manager/watch/alerts/outage_watch.ts';
+import { AlertCalls } from '../../../manager/watch/alerts/service.ts';
 import { decideRole } from '../../../manager/ca/role.ts';
 import { clusterWatch } from '../../../manager/hosts/cluster_watch.ts';
 import type { SendProbe } from '../../../manager/hosts/probe.ts';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
-import { Overview } from '../../../../manager/overview/overview.ts';
+import { Overview } from '../../../../manager/watch/overview/overview.ts';
 import type { WriteTransaction } from '../../../../manager/store/api.ts';
 import { systemClock } from '../../../../shared/clock.ts';
 import { silentLogger } from '../../../../shared/log.ts';

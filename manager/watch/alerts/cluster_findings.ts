@@ -1,0 +1,68 @@
+// Runs the doctor's checks of the cluster on the leader's own store. It asks no node.
+import type { DomainList } from '../../../shared/api/domain_list.ts';
+import { inSlices, mapped } from '../../../shared/async/slices.ts';
+import type { Clock } from '../../../shared/clock.ts';
+import { checkCluster } from '../../../shared/doctor/cluster_checks.ts';
+import { grantsAmong } from '../../../shared/model/access.ts';
+import type { Finding } from '../../../shared/doctor/finding.ts';
+import type { DataCopy } from '../../../shared/protocol/data.ts';
+import type { LoneImage } from '../../../shared/protocol/images.ts';
+import { withAdvice } from '../../data/advice/advised_copies.ts';
+import { inventory } from '../../data/advice/inventory.ts';
+import { backupStatus } from '../../data/backup_status/backups.ts';
+import { dataNoter } from '../../control/calls/data_notes.ts';
+import { listMirrors } from '../../data/mirrors/overview.ts';
+import { listDomains } from '../overview/domains.ts';
+import { allReleases } from '../../stacks/release_configs.ts';
+import type { Store } from '../../store/api.ts';
+import type { VolumePlaces } from '../../store/volume_places.ts';
+import { channelViews } from './records.ts';
+
+export interface ClusterFindingsDependencies {
+  readonly store: Store;
+  readonly clock: Clock;
+  readonly volumes: VolumePlaces;
+  readonly loneImages: () => Promise<readonly LoneImage[]>;
+}
+
+export interface ClusterFindings {
+  readonly findings: readonly Finding[];
+  readonly copies: readonly DataCopy[];
+}
+
+export async function clusterFindings(
+  { store, clock, volumes, loneImages }: ClusterFindingsDependencies,
+  signal: AbortSignal,
+): Promise<ClusterFindings> {
+  const sources = { view: store.view, places: volumes, now: store.now() };
+  const found = await inSlices(clock, inventory(sources, undefined), signal);
+  const { copies } = await inSlices(clock, withAdvice(sources, found), signal);
+  const domains = await inSlices(clock, listDomains(store.view, store.now()), signal);
+  const services = [...store.view.all('service')];
+  const withNote = dataNoter(store.view, volumes, store.now());
+  const tasks = await inSlices(clock, mapped(store.scan('task', {}), withNote), signal);
+  const lone = await loneImages();
+  const { view } = store;
+  const cluster = {
+    nodes: [...view.all('node')],
+    services,
+    tasks,
+    copies,
+    backups: backupStatus(view),
+    domains: oneDomainEach(domains),
+    releases: allReleases(view),
+    loneImages: lone,
+    mirrors: listMirrors({ view, places: volumes }),
+    channels: channelViews(view),
+    grants: grantsAmong(view.all('access')),
+  };
+  return { findings: checkCluster(cluster, store.now()), copies };
+}
+
+/** The list merges faults with equal texts. Texts change, so a merged fault has no stable identity. */
+function oneDomainEach(list: DomainList): DomainList {
+  const Faults = list.Faults.flatMap((fault) =>
+    fault.Domains.length === 0 ? fault : fault.Domains.map((name) => ({ ...fault, Domains: [name] })),
+  );
+  return { ...list, Faults };
+}

@@ -1,0 +1,209 @@
+// The calls on alerts, as the leader answers them. It checks and stores. Only a test sends by itself.
+import { CHANNEL_NAME, CHANNEL_NAME_RULE } from '../../../shared/api/alerts.ts';
+import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
+import { DAY_MS } from '../../../shared/doctor/finding.ts';
+import { errorMessage } from '../../../shared/errors.ts';
+import {
+  type AlertReport,
+  type Channel,
+  type ChannelSpec,
+  isSameSubject,
+  type Subject,
+  subjectText,
+  WHOLE_CLUSTER,
+} from '../../../shared/model/alert.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import { managerUpgradeProblem } from '../../../shared/model/features.ts';
+import type { AlertService, AlertStatus, MuteRequest, Outage } from '../../../shared/protocol/alerts.ts';
+import type { Reference } from '../../../shared/protocol/control.ts';
+import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { readCertificates } from '../../certificates/bundle.ts';
+import { nameTaken, notFound, notSupported } from '../../control/errors.ts';
+import { resolve } from '../../control/reference.ts';
+import type { RaftNode } from '../../raft/api.ts';
+import type { ReadView, Store } from '../../store/api.ts';
+import { clusterOf } from '../../store/the_cluster.ts';
+import { checkAddress } from './channels/address.ts';
+import type { Send } from './channels/api.ts';
+import { badChannel, badMute, channelFailed, noSuchChannel } from './errors.ts';
+import { outageReportOf } from './outage.ts';
+import {
+  channelOf,
+  channelsOf,
+  channelViews,
+  dropChannel,
+  hasChannels,
+  noteTry,
+  putChannel,
+  putWatch,
+  watchOf,
+} from './records.ts';
+
+const MAX_CHANNELS = 20;
+const MAX_MUTES = 100;
+/** A mute that nobody remembers must end. */
+const MAX_MUTE_DAYS = 30;
+
+export interface AlertCallsDependencies {
+  readonly store: Store;
+  readonly raft: Pick<RaftNode, 'readBarrier'>;
+  readonly send: Send;
+}
+
+export class AlertCalls implements AlertService {
+  private readonly dependencies: AlertCallsDependencies;
+
+  constructor(dependencies: AlertCallsDependencies) {
+    this.dependencies = dependencies;
+  }
+
+  async getStatus({ signal }: CallContext): Promise<AlertStatus> {
+    const { store, raft } = this.dependencies;
+    await raft.readBarrier(signal);
+    const { alerts, mutes } = watchOf(store.view);
+    return {
+      channels: channelViews(store.view),
+      alerts: alerts.map(({ report }) => report),
+      mutes: mutes.filter(({ until }) => until > store.now()),
+    };
+  }
+
+  async addChannel(spec: ChannelSpec): Promise<void> {
+    checkName(spec.name);
+    checkAddress(spec);
+    const rootPem = spec.rootPem === '' ? '' : readCertificates(spec.rootPem).join('');
+    await this.dependencies.store.update((tx) => {
+      const problem = managerUpgradeProblem(tx.managers(), 'alerts', '`skein alert add`');
+      if (problem !== undefined) {
+        throw notSupported(problem);
+      }
+      if (channelOf(tx, spec.name) !== undefined) {
+        throw nameTaken(`channel ${spec.name} exists: run \`skein alert rm ${spec.name}\` first`);
+      }
+      if (channelsOf(tx).length >= MAX_CHANNELS) {
+        throw badChannel(`a cluster has at most ${MAX_CHANNELS} channels: remove one first`);
+      }
+      // Nobody has heard of the alerts that began while only heartbeats existed.
+      const isFirst = channelsOf(tx).every(({ type }) => type === 'heartbeat') && spec.type !== 'heartbeat';
+      const watch = watchOf(tx);
+      const untold = (isFirst ? watch.alerts : []).map(
+        ({ report }) => ({ event: 'begin', at: tx.now, report }) as const,
+      );
+      putChannel(tx, { ...spec, rootPem, delivered: watch.lastSerial, error: '', failingSince: 0 });
+      putWatch(tx, watch, untold);
+    });
+  }
+
+  async removeChannel({ ref }: Reference): Promise<void> {
+    await this.dependencies.store.update((tx) => dropChannel(tx, existing(tx, ref).name));
+  }
+
+  async testChannel({ ref }: Reference, { signal }: CallContext): Promise<void> {
+    const { store, raft, send } = this.dependencies;
+    await raft.readBarrier(signal);
+    const channel = existing(store.view, ref);
+    const letter = {
+      event: 'test',
+      at: store.now(),
+      report: testReport(channel, store.now()),
+      clusterId: clusterOf(store.view)?.id ?? '',
+      serial: 0,
+      missed: 0,
+    } as const;
+    const error = await send(channel, letter, signal).then(() => '', errorMessage);
+    signal.throwIfAborted();
+    await store.update((tx) => noteTry(tx, channel, error));
+    if (error !== '') {
+      throw channelFailed(`channel ${channel.name} fails: ${error}`);
+    }
+  }
+
+  async mute({ subject: asked, forMs }: MuteRequest): Promise<void> {
+    if (forMs < 0 || forMs > MAX_MUTE_DAYS * DAY_MS) {
+      throw badMute(`a mute lasts at most ${MAX_MUTE_DAYS} days`);
+    }
+    await this.dependencies.store.update((tx) => {
+      if (!hasChannels(tx)) {
+        throw badMute('there is no channel, so nothing is sent: see `skein alert add --help`');
+      }
+      const watch = watchOf(tx);
+      const standing = watch.mutes.filter(({ until }) => until > tx.now);
+      // The subject of a mute may be gone by now.
+      const subject = standing.some((one) => isSameSubject(one.subject, asked)) ? asked : named(tx, asked);
+      const endsAll = forMs === 0 && isSameSubject(subject, WHOLE_CLUSTER);
+      const others = standing.filter((one) => !endsAll && !isSameSubject(one.subject, subject));
+      if (forMs === 0 && !endsAll && others.length === standing.length) {
+        throw badMute(`${subjectText(subject)} has no mute of its own: see \`skein alert ls\``);
+      }
+      if (others.length >= MAX_MUTES) {
+        throw badMute(`a cluster has at most ${MAX_MUTES} mutes: end some with \`skein alert unmute\``);
+      }
+      putWatch(tx, {
+        ...watch,
+        mutes: forMs === 0 ? others : [...others, { subject, until: tx.now + forMs }],
+      });
+    });
+  }
+
+  async endOutage({ hostname, since, until }: Outage): Promise<void> {
+    await this.dependencies.store.update((tx) => {
+      const watch = watchOf(tx);
+      if (hasChannels(tx) && since > watch.outageEndedAt) {
+        const notice = { event: 'end', at: until, report: outageReportOf(hostname, since) } as const;
+        putWatch(tx, { ...watch, outageEndedAt: Math.max(since, until) }, [notice]);
+      }
+    });
+  }
+}
+
+function checkName(name: string): void {
+  if (!CHANNEL_NAME.test(name)) {
+    throw badChannel(CHANNEL_NAME_RULE);
+  }
+}
+
+function existing(view: ReadView, name: string): Channel {
+  checkName(name);
+  const channel = channelOf(view, name);
+  if (channel === undefined) {
+    throw noSuchChannel(name);
+  }
+  return channel;
+}
+
+/** With the name that findings have. A mistyped one would mute nothing. */
+function named(view: ReadView, { kind, name }: Subject): Subject {
+  switch (kind) {
+    case 'cluster':
+      if (name !== '') {
+        throw badMute('a mute with a name needs a kind: node, stack or service');
+      }
+      return WHOLE_CLUSTER;
+    case 'node':
+      return { kind, name: nameOf(resolve(view, 'node', name)) };
+    case 'service':
+      return { kind, name: resolve(view, 'service', name).spec.name };
+    case 'stack': {
+      const objects = [...view.all('service'), ...view.all('config')];
+      if (!objects.some(({ spec }) => spec.labels[STACK_LABEL] === name)) {
+        throw notFound('stack', name);
+      }
+      return { kind, name };
+    }
+    default:
+      throw badMute('a mute is for the cluster, a node, a stack or a service');
+  }
+}
+
+function testReport({ name }: Channel, now: number): AlertReport {
+  return {
+    number: 0,
+    title: `channel ${name} works`,
+    subject: { kind: 'channel', name },
+    isCritical: false,
+    since: now,
+    findings: [],
+    omitted: 0,
+    services: [],
+  };
+}

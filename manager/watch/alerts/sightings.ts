@@ -1,0 +1,137 @@
+// Chooses the findings that are worth an alert, and says what each belongs to: a node that is down, a stack, or work that
+// goes on. A wrong guess at a cause only puts two findings into one message. Pure.
+import { isOneOff } from '../../../shared/api/one_off.ts';
+import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
+import { type Finding, identityOf, subjectOf } from '../../../shared/doctor/finding.ts';
+import type { Subject } from '../../../shared/model/alert.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import { labelValue } from '../../../shared/model/meta.ts';
+import type { Node } from '../../../shared/model/node.ts';
+import { dataClaim, hasEnded, phaseOf, stackClaim } from '../../../shared/model/operation.ts';
+import type { Service } from '../../../shared/model/service.ts';
+import { isTerminal } from '../../../shared/model/task.ts';
+import type { DataCopy } from '../../../shared/protocol/data.ts';
+import type { ReadView } from '../../store/api.ts';
+import type { Sighting } from './decide.ts';
+
+/** Work that takes longer excuses no finding any more, ms. */
+const EXCUSE_MS = 30 * 60_000;
+/** The loss of a node causes findings of these checks about the whole cluster. */
+const FOLLOWS_A_LOSS: readonly Finding['check'][] = ['memory', 'domains'];
+/** An operation in these phases stops no service. */
+const SERVING_PHASES: readonly string[] = ['canary', 'syncing'];
+
+export interface Surroundings {
+  readonly view: ReadView;
+  readonly copies: readonly DataCopy[];
+  readonly now: number;
+}
+
+/** A node with a critical finding. */
+interface Culprit {
+  readonly subject: Subject;
+  readonly isDown: boolean;
+  /** Those that run there, or have their data there. */
+  readonly services: ReadonlySet<string>;
+  /** The stacks of the services whose data is out of reach there. */
+  readonly stacks: ReadonlySet<string>;
+  /** The volumes of the mirrors that have a disk there. */
+  readonly mirrored: ReadonlySet<string>;
+}
+
+export function sightingsOf(all: readonly Finding[], surroundings: Surroundings): readonly Sighting[] {
+  const { view } = surroundings;
+  const findings = all.filter(({ severity, isAdvice }) => severity !== 'note' && !isAdvice);
+  const culprits = culpritsOf(findings, surroundings);
+  const failedStacks = new Set(
+    findings.filter(({ check }) => check === 'stacks').map((one) => subjectOf(one).name),
+  );
+  const busy = busyServices(surroundings);
+  const sightings = new Map<string, Sighting>();
+  for (const finding of findings.toSorted((a, b) => a.severity.localeCompare(b.severity))) {
+    const id = identityOf(finding);
+    const subject = subjectOf(finding);
+    const [service] = subject.kind === 'service' ? view.byName('service', subject.name) : [];
+    if (sightings.has(id) || (service !== undefined && isOneOff(service.spec))) {
+      continue;
+    }
+    const stack = { kind: 'stack', name: stackOf(service) };
+    const culprit = culprits.find((one) => isCausedBy(one, finding, stack.name));
+    const group = culprit?.subject ?? (failedStacks.has(stack.name) ? stack : subject);
+    sightings.set(id, {
+      id,
+      witnesses: finding.witnesses ?? [],
+      finding,
+      group,
+      scopes: [subject, stack, group],
+      isExcused: service !== undefined && !culprit?.isDown && busy(service),
+      services: culprit?.isDown && finding.check === 'nodes' ? [...culprit.services].sort() : [],
+    });
+  }
+  return [...sightings.values()];
+}
+
+function stackOf(service: Service | undefined): string {
+  return labelValue(service?.spec.labels ?? {}, STACK_LABEL);
+}
+
+/** Nodes that are down come first. */
+function culpritsOf(findings: readonly Finding[], surroundings: Surroundings): readonly Culprit[] {
+  const names = new Set(findings.filter(({ severity }) => severity === 'critical').map(({ node }) => node));
+  return [...surroundings.view.all('node')]
+    .filter((node) => names.has(nameOf(node)))
+    .map((node) => culpritOf(node, surroundings))
+    .sort((a, b) => Number(b.isDown) - Number(a.isDown));
+}
+
+function culpritOf(node: Node, { view, copies }: Surroundings): Culprit {
+  const isDown = node.status.state === 'down';
+  // A task on a dead node keeps its last state.
+  const running = view
+    .tasksByNode(node.id)
+    .filter(({ serviceId, status }) => serviceId !== '' && !isTerminal(status.state))
+    .map(({ serviceName }) => serviceName);
+  const tied = copies
+    .filter(({ nodeId, state }) => nodeId === node.id && state === 'home')
+    .flatMap(({ users }) => users);
+  const stacks = (isDown ? tied : []).map((name) => stackOf(view.byName('service', name)[0]));
+  return {
+    subject: { kind: 'node', name: nameOf(node) },
+    isDown,
+    services: new Set([...running, ...tied]),
+    stacks: new Set(stacks.filter((name) => name !== '')),
+    mirrored: new Set(
+      copies.filter(({ nodeId, mirror }) => nodeId === node.id && mirror).map(({ name }) => name),
+    ),
+  };
+}
+
+function isCausedBy(culprit: Culprit, finding: Finding, stack: string): boolean {
+  const { kind, name } = subjectOf(finding);
+  switch (kind) {
+    case 'node':
+      return name === culprit.subject.name;
+    case 'service':
+      return culprit.services.has(name) || culprit.stacks.has(stack);
+    case 'data':
+      return culprit.isDown && finding.check === 'mirrors' && culprit.mirrored.has(name);
+    case 'cluster':
+      return culprit.isDown && FOLLOWS_A_LOSS.includes(finding.check);
+    default:
+      return false;
+  }
+}
+
+/** A rollout reports its own failure. A move or a restore stops the services of its data on purpose. */
+function busyServices({ view, copies, now }: Surroundings): (service: Service) => boolean {
+  const claims = new Set(
+    [...view.all('operation')]
+      .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < EXCUSE_MS)
+      .filter((operation) => operation.kind !== 'backup' && !SERVING_PHASES.includes(phaseOf(operation)))
+      .flatMap((operation) => operation.claims),
+  );
+  const users = new Set(
+    copies.filter(({ name }) => claims.has(dataClaim(name))).flatMap((copy) => copy.users),
+  );
+  return (service) => users.has(service.spec.name) || claims.has(stackClaim(stackOf(service)));
+}

@@ -1,0 +1,346 @@
+// The leader's loop and its calls on a real store, with a virtual clock and channels in memory.
+import { expect, it, onTestFinished } from 'vitest';
+import { RELEASE_LABEL, RELEASE_STATE_LABEL } from '../../../shared/api/stack_history.ts';
+import { checkChannels } from '../../../shared/doctor/alert_checks.ts';
+import type { NodeFacts } from '../../../shared/doctor/facts.ts';
+import { silentLogger } from '../../../shared/log.ts';
+import { type ChannelKind, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
+import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
+import type { Node } from '../../../shared/model/node.ts';
+import { memoryStore } from '../../../test/support/memory_store.ts';
+import { cluster, config, node, service, serviceSpec } from '../../../test/support/objects.ts';
+import { soundFacts } from '../../../test/support/sound_facts.ts';
+import { VirtualClock } from '../../../test/support/virtual_clock.ts';
+import { type Happening, happeningsOf } from '../overview/happenings.ts';
+import { VolumePlaces } from '../../store/volume_places.ts';
+import type { Letter, Send } from './channels/api.ts';
+import { titleOf } from './channels/words.ts';
+import { channelFailed } from './errors.ts';
+import { putWatch, skipUsedSerials, watchOf } from './records.ts';
+import { outageReportOf } from './outage.ts';
+import { AlertCalls } from './service.ts';
+import { AlertWatcher } from './watcher.ts';
+
+const CONTEXT = { peer: { kind: 'local' }, signal: new AbortController().signal } as const;
+const FULL = 'CRITICAL: node h2 is short of disk space';
+const ROOMY = 'Resolved: node h2 is short of disk space';
+
+function upToDate(over: Parameters<typeof node>[0]): Node {
+  const { description, ...rest } = node(over);
+  return {
+    ...rest,
+    ...(description && {
+      description: { ...description, engine: { ...description.engine, plugins: FEATURE_PLUGINS } },
+    }),
+  };
+}
+
+async function scene(...channels: readonly string[]) {
+  const clock = new VirtualClock();
+  const store = memoryStore({ clock });
+  await store.update((tx) => {
+    tx.create('cluster', cluster());
+    tx.create('node', upToDate({ id: 'h1', role: 'manager' }));
+    tx.create('node', upToDate({ id: 'h2' }));
+  });
+  const world = {
+    moods: new Map<string, 'down' | 'hanging'>(),
+    freeOnH1: undefined as number | undefined,
+    factsOfH2: (): Partial<NodeFacts> | 'hanging' => ({}),
+    questions: [] as string[],
+    letters: [] as (readonly [channel: string, letter: Letter | undefined])[],
+  };
+  const hang = async (signal: AbortSignal): Promise<never> => {
+    await clock.sleep(1e9, signal);
+    throw new Error('it has hung long enough');
+  };
+  const send: Send = async ({ name }, letter, signal) => {
+    if (world.moods.has(name)) {
+      throw world.moods.get(name) === 'down' ? channelFailed('it is down') : await hang(signal);
+    }
+    world.letters.push([name, letter]);
+  };
+  const watcher = new AlertWatcher({
+    store,
+    clock,
+    log: silentLogger,
+    volumes: new VolumePlaces(),
+    loneImages: async () => [],
+    send,
+    askFacts: async (nodeId, skipsLinks, signal) => {
+      world.questions.push(`${nodeId}${skipsLinks ? '' : ' links'}`);
+      const over = nodeId === 'h2' ? world.factsOfH2() : {};
+      return over === 'hanging'
+        ? hang(signal)
+        : { ...soundFacts(clock.now(), nodeId === 'h1' ? world.freeOnH1 : undefined), ...over };
+    },
+  });
+  await watcher.start();
+  onTestFinished(() => watcher.stop());
+  const calls = new AlertCalls({ store, raft: { readBarrier: async () => undefined }, send });
+  const add = (name: string, type: ChannelKind = 'webhook') =>
+    calls.addChannel({ name, type, address: 'https://a.test/sesame', rootPem: '' });
+  for (const name of channels) {
+    await add(name);
+  }
+  return {
+    clock,
+    store,
+    world,
+    calls,
+    add,
+    pass: async (seconds: number) => {
+      await clock.advance(0);
+      await clock.advance(seconds * 1_000);
+    },
+    fill: (freeBytes?: number) => {
+      world.factsOfH2 = () => ({ disk: soundFacts(0, freeBytes).disk });
+    },
+    got: (channel: string) =>
+      world.letters.filter(([name]) => name === channel).map(([, letter]) => letter && titleOf(letter)),
+  };
+}
+
+it('without a channel, the leader has no timer and asks no node', async () => {
+  const { clock, store, world, calls, add, pass } = await scene();
+  await pass(60);
+  expect([clock.timers, world.questions]).toEqual([0, []]);
+  await add('phone');
+  await pass(60);
+  await calls.removeChannel({ ref: 'phone' });
+  await pass(10);
+  expect([clock.timers, store.view.count('alerting')]).toEqual([0, 0]);
+});
+
+it('a sound cluster costs no write, and a test of its networks every five minutes', async () => {
+  const { store, world, add, pass, got } = await scene('phone');
+  await add('pulse', 'heartbeat');
+  const { version } = store;
+  await pass(590);
+  expect(store.version).toBe(version);
+  expect(world.questions.filter((one) => one === 'h2 links')).toHaveLength(2);
+  expect(world.questions.filter((one) => one === 'h2')).toHaveLength(28);
+  expect(got('phone')).toEqual([]);
+  expect(got('pulse').length).toBeGreaterThanOrEqual(10);
+  expect(got('pulse').length).toBeLessThanOrEqual(11);
+});
+
+it('a channel that is down gets its messages later, and one that hangs delays no other', async () => {
+  const { store, world, calls, clock, pass, fill, got } = await scene('a-hangs', 'b-down', 'c-works');
+  world.moods.set('a-hangs', 'hanging').set('b-down', 'down');
+  fill(0);
+  await pass(90);
+  expect(got('c-works')).toEqual([FULL]);
+  fill();
+  await pass(120);
+  const { channels } = await calls.getStatus(CONTEXT);
+  expect([...checkChannels(channels, clock.now())]).toMatchObject([
+    {
+      severity: 'warning',
+      problem: expect.stringContaining('it is down'),
+      command: 'skein alert test b-down',
+    },
+  ]);
+  world.moods.delete('b-down');
+  await pass(120);
+  expect(got('b-down')).toEqual([FULL, ROOMY]);
+  expect(got('c-works').toSorted()).toEqual(
+    [
+      FULL,
+      ROOMY,
+      'WARNING: channel b-down takes no alerts',
+      'Resolved: channel b-down takes no alerts',
+    ].toSorted(),
+  );
+  await calls.removeChannel({ ref: 'a-hangs' });
+  expect([...store.view.all('alerting')].map(({ kind }) => kind)).toEqual(['channel', 'channel', 'watch']);
+});
+
+it('a channel that has failed a test stays named until it works', async () => {
+  const { world, calls, pass, got } = await scene('mail', 'phone');
+  world.moods.set('mail', 'down');
+  await expect(calls.testChannel({ ref: 'mail' }, CONTEXT)).rejects.toThrow('channel mail fails: it is down');
+  await pass(300);
+  expect(got('phone')).toEqual(['WARNING: channel mail takes no alerts']);
+  world.moods.clear();
+  await calls.testChannel({ ref: 'mail' }, CONTEXT);
+  await pass(60);
+  expect([got('mail'), got('phone').length]).toEqual([['Test: channel mail works'], 2]);
+});
+
+it('a channel hears how many messages it has missed', async () => {
+  const { store, world, pass } = await scene('phone');
+  const notice = { event: 'end', at: 1, report: outageReportOf('h1', 1) } as const;
+  world.moods.set('phone', 'down');
+  for (const count of [150, 60, 0]) {
+    await store.update((tx) => putWatch(tx, watchOf(tx), Array(count).fill(notice)));
+  }
+  await pass(1);
+  world.moods.clear();
+  await pass(10);
+  expect(world.letters.slice(0, 2).map(([, letter]) => [letter?.serial, letter?.missed])).toEqual([
+    [11, 10],
+    [12, 0],
+  ]);
+});
+
+it('a node that hangs is an alert, and its full disk is not over meanwhile', async () => {
+  const { world, pass, fill, got } = await scene('phone');
+  fill(0);
+  await pass(90);
+  world.factsOfH2 = () => 'hanging';
+  await pass(300);
+  expect(got('phone')).toEqual([FULL, 'WARNING: node h2 does not answer']);
+});
+
+it('the only manager tells of its full disk without a write', async () => {
+  const { store, world, pass, got } = await scene('phone');
+  const { version } = store;
+  world.freeOnH1 = 0;
+  await pass(200);
+  expect([got('phone'), store.version]).toEqual([[FULL.replace('h2', 'h1')], version]);
+  world.freeOnH1 = undefined;
+  await pass(100);
+  expect(got('phone')).toEqual([FULL, ROOMY].map((title) => title.replace('h2', 'h1')));
+});
+
+it('a closed port is tested in each round until it is open', async () => {
+  const { world, pass, got } = await scene('phone');
+  world.factsOfH2 = () => ({
+    silentPeers:
+      world.questions.at(-1) === 'h2 links' ? [{ nodeId: 'h1', protocol: 'udp', port: 1, address: '' }] : [],
+  });
+  await pass(200);
+  world.factsOfH2 = () => ({});
+  await pass(60);
+  expect(got('phone')).toEqual([
+    'CRITICAL: node h1 has trouble with the network',
+    'Resolved: node h1 has trouble with the network',
+  ]);
+});
+
+it('a mute holds back the alerts of its stack until it is ended', async () => {
+  const { store, calls, pass, got } = await scene('phone');
+  const spec = serviceSpec({ name: 'shop_web', labels: { [STACK_LABEL]: 'shop' } });
+  await store.update((tx) => tx.create('service', service({ id: 'web', spec })));
+  await calls.mute({ subject: { kind: 'stack', name: 'shop' }, forMs: 3_600_000 });
+  await pass(300);
+  expect(got('phone')).toEqual([]);
+  await calls.mute({ subject: WHOLE_CLUSTER, forMs: 0 });
+  await pass(70);
+  expect(got('phone')).toEqual(['WARNING: service shop_web has a fault']);
+});
+
+it('a failed release is an alert until a later one is good, or its stack is removed', async () => {
+  const { store, pass, got } = await scene('phone');
+  const deploy = (number: number, state: string) => {
+    const labels = { [STACK_LABEL]: 'shop', [RELEASE_LABEL]: String(number), [RELEASE_STATE_LABEL]: state };
+    const record = config({ id: `release${number}` });
+    return store.update((tx) => tx.create('config', { ...record, spec: { ...record.spec, labels } }));
+  };
+  const pair = ['WARNING: stack shop has a failed deploy', 'Resolved: stack shop has a failed deploy'];
+  const told: number[] = [];
+  for (const [index, state] of [
+    'deployed',
+    'failed',
+    'interrupted',
+    'failed',
+    'deploying',
+    'deployed',
+    'failed',
+  ].entries()) {
+    await deploy(index + 1, state);
+    await pass(90);
+    told.push(got('phone').length);
+  }
+  expect(told).toEqual([0, 1, 1, 1, 1, 2, 3]);
+  await store.update((tx) => {
+    for (const { id } of [...tx.all('config')]) {
+      tx.remove('config', id);
+    }
+  });
+  await pass(330);
+  expect(got('phone')).toEqual([...pair, ...pair]);
+});
+
+it('the begin and the end of an alert are on the timeline', async () => {
+  const { store, pass, fill } = await scene('phone');
+  const happenings: Happening[] = [];
+  store.watch((event) => {
+    const changes = event.kind === 'commit' ? event.commit.changes : [];
+    happenings.push(...changes.flatMap((change) => happeningsOf(store.view, change)));
+  });
+  fill(0);
+  await pass(90);
+  fill();
+  await pass(60);
+  expect(happenings).toEqual([
+    {
+      Kind: 'alert',
+      ID: 'h2',
+      Name: 'h2',
+      Fault: true,
+      Text: 'has an alert: node h2 is short of disk space',
+    },
+    {
+      Kind: 'alert',
+      ID: 'h2',
+      Name: 'h2',
+      Fault: false,
+      Text: 'has its alert resolved: node h2 is short of disk space',
+    },
+  ]);
+});
+
+it('the first channel hears of what began while only a heartbeat existed', async () => {
+  const { add, pass, fill, got } = await scene();
+  await add('pulse', 'heartbeat');
+  fill(0);
+  await pass(100);
+  await add('phone');
+  await pass(10);
+  expect(got('phone')).toEqual([FULL]);
+});
+
+it('wrong calls say what to do, and no answer has an address', async () => {
+  const { store, calls, add } = await scene('phone');
+  const mute = (kind: string, name: string, forMs = 1) => calls.mute({ subject: { kind, name }, forMs });
+  await expect(add('phone')).rejects.toThrow('skein alert rm phone');
+  await expect(add('https://a.test/sesame')).rejects.toThrow(/^the name of a channel has/);
+  await expect(calls.removeChannel({ ref: 'other' })).rejects.toThrow('there is no channel other');
+  await expect(mute('node', 'h9')).rejects.toThrow('h9 not found');
+  await expect(mute('stack', 'shop')).rejects.toThrow('shop not found');
+  await expect(mute('node', 'h2', 0)).rejects.toThrow('has no mute');
+  await expect(mute('node', 'h2', 1e12)).rejects.toThrow('at most 30 days');
+  await store.update((tx) => tx.create('node', node({ id: 'old', role: 'manager' })));
+  await expect(add('mail')).rejects.toThrow('upgrade old first');
+  expect(JSON.stringify(await calls.getStatus(CONTEXT))).not.toMatch(/sesame|a\.test/);
+});
+
+it('a restored cluster repeats no serial, and sends no heartbeat until its backups resume', async () => {
+  const { store, clock, world, add, pass, fill, got } = await scene('phone');
+  await pass(1_000);
+  const pause = (isPaused: boolean) =>
+    store.update((tx) => {
+      const target = { repository: '/r', environment: {}, sshKey: '', knownHosts: '', caCert: '' };
+      const settings = { target, passphrase: 'p', schedule: '0 3 * * *', keep: 1, maxPauseMs: 1 };
+      const outcome = { goodAt: 0, oldAt: 0, error: '' };
+      const backups = { settings, series: 's', isPaused, dueAt: 0, outcome, pruneError: '' };
+      for (const stored of [...tx.all('cluster')]) {
+        tx.update('cluster', { ...stored, backups });
+      }
+    });
+  await pause(true);
+  await store.update(skipUsedSerials);
+  const restoredAt = clock.now();
+  await add('pulse', 'heartbeat');
+  fill(0);
+  await pass(120);
+  const [, letter] = world.letters.find(([, one]) => one && titleOf(one) === FULL) ?? [];
+  expect(letter?.serial).toBeGreaterThan(restoredAt / 1_000 - 1);
+  expect([letter?.missed, got('pulse')]).toEqual([0, []]);
+  await pause(false);
+  await pass(10);
+  expect(got('pulse')).toHaveLength(1);
+});
