@@ -48,7 +48,7 @@ import { overviewMethods } from '../shared/wire/methods/overview.ts';
 import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { workAtDaemon } from './data/backups/own_daemon.ts';
-import { askFacts } from './watch/alerts/ask_facts.ts';
+import { askFacts } from './watch/findings/ask_facts.ts';
 import { sender } from './watch/alerts/channels/send.ts';
 import { outageFile } from './watch/alerts/outage_file.ts';
 import { OutageWatch } from './watch/alerts/outage_watch.ts';

@@ -1,7 +1,7 @@
 // What people see of a mirror, and what skein advises them: the real control API and loops. Its record and the reports of
 // its nodes are put in by hand.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { clusterFindings } from '../../manager/watch/alerts/cluster_findings.ts';
+import { clusterFindings } from '../../manager/watch/findings/cluster_findings.ts';
 import { sightingsOf } from '../../manager/watch/alerts/sightings.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { mirrorMetrics } from '../../manager/watch/metrics/mirror_metrics.ts';

@@ -10,10 +10,10 @@ import {
   type ClusterFindings,
   type ClusterFindingsDependencies,
   clusterFindings,
-} from './cluster_findings.ts';
+} from '../findings/cluster_findings.ts';
 import { Courier, type CourierDependencies } from './courier.ts';
 import { type Decision, decide, type Look } from './decide.ts';
-import { NodeRounds, type NodeRoundsDependencies } from './node_rounds.ts';
+import { NodeRounds, type NodeRoundsDependencies } from '../findings/node_rounds.ts';
 import { hasChannels, putWatch, watchOf } from './records.ts';
 import { sightingsOf } from './sightings.ts';
 

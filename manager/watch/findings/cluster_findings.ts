@@ -16,7 +16,7 @@ import { listDomains } from '../overview/domains.ts';
 import { allReleases } from '../../stacks/release_configs.ts';
 import type { Store } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
-import { channelViews } from './records.ts';
+import { channelViews } from '../alerts/records.ts';
 
 export interface ClusterFindingsDependencies {
   readonly store: Store;
