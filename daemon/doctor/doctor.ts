@@ -106,7 +106,13 @@ export class Doctor {
     const facts = await this.facts([]);
     const findings = [...checkNode(name, facts), ...checkPorts([{ name, facts }], ({ address }) => address)];
     const connection = node.standing()?.connection;
-    const cutOff = { severity: 'critical', check: 'managers', node: name, command: READ_LOG } as const;
+    const cutOff = {
+      kind: 'node-cut-off',
+      severity: 'critical',
+      check: 'managers',
+      node: name,
+      command: READ_LOG,
+    } as const;
     if (node.status().state === 'locked') {
       findings.push({ ...cutOff, problem: 'This manager is locked.', command: 'skein swarm unlock' });
     } else if (managerProblem !== undefined) {

@@ -26,7 +26,9 @@ export function checkSsh(found: SshProblem | undefined): readonly Omit<Finding, 
   }
   const [reason, command] = SSH_PROBLEM_TEXTS[found];
   const problem = `Grants cannot log in on this manager. ${reason}`;
-  return [{ severity: 'warning', check: 'access', aspect: 'ssh', problem, command }];
+  return [
+    { kind: 'grants-locked-out', severity: 'warning', check: 'access', aspect: 'ssh', problem, command },
+  ];
 }
 
 export function* checkGrants(grants: readonly Grant[], now: number): Generator<Finding> {
@@ -36,7 +38,7 @@ export function* checkGrants(grants: readonly Grant[], now: number): Generator<F
     if (endsAt === 0 || endsAt - now > Math.min(NOTICE_MS, lifeMs * NOTICE_PART_OF_LIFE)) {
       continue;
     }
-    const about = { check: 'access', node: '', aspect: `grant ${name}` } as const;
+    const about = { kind: 'grant-ends', check: 'access', node: '', aspect: `grant ${name}` } as const;
     yield endsAt > now
       ? {
           ...about,

@@ -6,6 +6,7 @@ import { type Finding, spanText } from './finding.ts';
 export function* checkChannels(channels: readonly ChannelView[], now: number): Generator<Finding> {
   if (channels.every(({ type }) => type === 'heartbeat')) {
     yield {
+      kind: 'channel-none',
       severity: 'note',
       check: 'alerts',
       node: '',
@@ -16,6 +17,7 @@ export function* checkChannels(channels: readonly ChannelView[], now: number): G
   for (const { name, waiting, error, failingSince } of channels.filter(({ error }) => error !== '')) {
     const backlog = waiting === 0 ? '' : ` It has not taken ${counted(waiting, 'message')}.`;
     yield {
+      kind: 'channel-fails',
       severity: 'warning',
       check: 'alerts',
       node: '',

@@ -28,11 +28,12 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     textOf(wanted.filter((one) => one.EarlierAt === undefined && backupState(one, now) === state));
   if (Cluster?.Paused) {
     const problem = 'This cluster was restored, and makes no backups. Resume them when its data is right.';
-    yield { ...finding('warning', problem, 'resume'), aspect: 'paused' };
+    yield { ...finding('backup-paused', 'warning', problem, 'resume'), aspect: 'paused' };
     return;
   }
   if (dataThatIs('none') !== '') {
     yield finding(
+      'backup-none',
       'note',
       `There is no backup of ${dataThatIs('none')}.`,
       Cluster === undefined ? 'set --help' : 'now',
@@ -42,6 +43,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     const saved = textOf(wanted.filter(({ GoodAt }) => GoodAt > 0));
     if (saved !== '') {
       yield finding(
+        'backup-none',
         'note',
         `Backups are off. Their former target has the last one of ${saved}.`,
         'set --help',
@@ -55,6 +57,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     );
     if (anew !== '') {
       yield finding(
+        'backup-none',
         'note',
         `The backups of ${anew} have earlier data, and not yet the present one. ${way}`,
         'ls',
@@ -62,7 +65,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     }
   }
   if (PausedTasks.length > 0) {
-    yield finding('note', `A backup has paused ${namesText(PausedTasks)}.`, 'status');
+    yield finding('backup-running', 'note', `A backup has paused ${namesText(PausedTasks)}.`, 'status');
   }
   yield* checkLeftOut(status);
   const age =
@@ -71,17 +74,18 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
       : `The last complete backup is ${spanText(now - Cluster.GoodAt)} old.`;
   if (Cluster.Error !== '') {
     yield finding(
+      'backup-failed',
       'warning',
       `The last backup has failed: ${Cluster.Error.replaceAll('\n', '. ')}. ${age}`,
       'now',
     );
   } else if (backupState(Cluster, now) === 'old') {
-    yield finding('warning', `A backup is overdue. ${age}`, 'now');
+    yield finding('backup-failed', 'warning', `A backup is overdue. ${age}`, 'now');
   } else if (dataThatIs('old') !== '') {
-    yield finding('warning', `The backup of ${dataThatIs('old')} is old.`, 'now');
+    yield finding('backup-failed', 'warning', `The backup of ${dataThatIs('old')} is old.`, 'now');
   }
   if (Cluster.PruneError !== '') {
-    yield finding('note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
+    yield finding('backup-failed', 'note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
   }
 }
 
@@ -89,10 +93,15 @@ function* checkLeftOut(status: BackupStatus): Generator<Finding> {
   for (const { reason, names } of gapsOf(status)) {
     const severity = SURPRISING_GAPS.includes(reason) ? 'warning' : 'note';
     const problem = `Backups leave out ${names}, because ${GAP_REASONS[reason]}. To have it saved, ${GAP_CURES[reason]}. If it needs no backup, mount it read-only, or name its path in the container in the label ${EXCLUDE_LABEL}.`;
-    yield { ...finding(severity, problem, 'status'), aspect: reason };
+    yield { ...finding('backup-gap', severity, problem, 'status'), aspect: reason };
   }
 }
 
-function finding(severity: Finding['severity'], problem: string, verb: string): Finding {
-  return { severity, check: 'backups', node: '', problem, command: `skein backup ${verb}` };
+function finding(
+  kind: Finding['kind'],
+  severity: Finding['severity'],
+  problem: string,
+  verb: string,
+): Finding {
+  return { kind, severity, check: 'backups', node: '', problem, command: `skein backup ${verb}` };
 }

@@ -87,6 +87,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
 
 export function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {
   return {
+    kind: 'node-unexamined',
     severity,
     check: 'nodes',
     node: nameOf(node),
@@ -105,6 +106,7 @@ function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Findi
   const spare = Math.floor((managers.length - 1) / 2) - lost.length;
   const findings = lost.map(
     (node): Finding => ({
+      kind: 'manager-unreachable',
       severity: spare > 0 ? 'warning' : 'critical',
       check: 'managers',
       node: nameOf(node),
@@ -117,6 +119,7 @@ function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Findi
   if (managers.length % 2 === 0 && managers.length > 0) {
     const followers = [...lost, ...managers.filter(({ managerStatus }) => !managerStatus?.leader)];
     findings.push({
+      kind: 'manager-count',
       severity: 'warning',
       check: 'managers',
       node: '',
@@ -129,6 +132,7 @@ function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Findi
     });
   } else if (managers.length === 1 && workers.length >= 2) {
     findings.push({
+      kind: 'manager-count',
       severity: 'note',
       check: 'managers',
       node: '',
@@ -175,13 +179,24 @@ function checkPresence(node: Node, cluster: ClusterState, now: number): readonly
   });
   const absent: Finding = {
     ...there,
+    kind: 'node-absent',
     severity: !isFault ? 'note' : status.state === 'down' ? 'critical' : 'warning',
     check: 'nodes',
     problem: `The node is ${status.state}${status.message && ` (${status.message})`}. ${text}`,
   };
   const problem = `The node's certificate ${expiryText(left)}. A worker that returns after that must join again.`;
   return role === 'worker' && left < ABSENT_NOTICE_MS
-    ? [absent, { ...there, severity: 'warning', check: 'certificates', aspect: 'node', problem }]
+    ? [
+        absent,
+        {
+          ...there,
+          kind: 'certificate-ends',
+          severity: 'warning',
+          check: 'certificates',
+          aspect: 'node',
+          problem,
+        },
+      ]
     : [absent];
 }
 
@@ -193,6 +208,7 @@ function checkTwins(node: Node, now: number): readonly Finding[] {
   }
   return [
     {
+      kind: 'node-twins',
       severity: 'critical',
       check: 'nodes',
       node: '',
@@ -226,6 +242,7 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
   const reserved = reservedByAll(counting);
   const total = active.reduce((sum, node) => sum + memoryOf(node), 0);
   const found = {
+    kind: 'memory-short',
     check: 'memory',
     node: '',
     command: `skein service update --reserve-memory LESS ${shellWord(greediest.serviceName)}`,
@@ -274,6 +291,7 @@ export function checkImages(node: Node, missing: readonly string[]): readonly Fi
     ? []
     : [
         {
+          kind: 'images-missing',
           // Many clusters keep their managers drained for good.
           severity: node.role === 'manager' ? 'note' : 'warning',
           check: 'images',

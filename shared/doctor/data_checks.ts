@@ -78,6 +78,7 @@ export function globalWait({ spec }: Service, copies: readonly DataCopy[]): read
     .slice(0, 1)
     .map(({ name, hostname, absence, ways = [] }) => ({
       ...SHOWN,
+      kind: 'data-awaited',
       severity: 'critical',
       subject: { kind: 'service', name: spec.name },
       problem: `${spec.name} waits for ${hostname} (${absence}), the home of ${dataText(name)}: ${ways.map(({ text }) => text).join(', or ')}.`,
@@ -92,6 +93,7 @@ function abandoned({ name, hostname, abandonment }: DataCopy): readonly Finding[
   return [
     {
       ...SHOWN,
+      kind: 'data-abandoned',
       severity: abandonment.isDatabase ? 'critical' : 'warning',
       subject: { kind: 'data', name },
       aspect: `left on ${hostname}`,
@@ -106,6 +108,7 @@ function leftBehind({ name, hostname, ways: [removal] = [] }: DataCopy): Finding
     removal === undefined ? 'It may have data that no other copy has' : `If nobody needs it, ${removal.text}`;
   return {
     ...SHOWN,
+    kind: 'data-unused',
     severity: 'note',
     problem: `A copy of ${dataText(name)} was left behind on ${hostname}. ${advice}.`,
   };
@@ -115,6 +118,7 @@ function setAside(copies: readonly DataCopy[]): Finding {
   const names = namesText(copies.map(({ name, hostname }) => `${name} on ${hostname}`));
   return {
     ...SHOWN,
+    kind: 'data-unused',
     severity: 'note',
     problem: `Moves or restores have set aside ${names}. Such a volume takes room, and may have data that no other copy has. To go back to one, give its name to \`skein volume use\`.`,
   };
@@ -125,6 +129,7 @@ function onDrainedNode({ name, hostname, ways = [] }: DataCopy): readonly Findin
     .filter(({ kind }) => kind === 'move' || kind === 'restore')
     .map(({ text }) => ({
       ...SHOWN,
+      kind: 'data-drained',
       severity: 'note',
       problem: `The home of ${dataText(name)} is ${hostname}, which is drained. Before you retire that node, ${text}.`,
     }));
@@ -137,6 +142,7 @@ function besideShared({ name, hostname }: DataCopy, shared: DataCopy | undefined
   return [
     {
       ...SHOWN,
+      kind: 'data-split',
       severity: 'warning',
       subject: { kind: 'data', name },
       aspect: `local on ${hostname}`,
@@ -148,6 +154,7 @@ function besideShared({ name, hostname }: DataCopy, shared: DataCopy | undefined
 function runApart({ name, hostname, users, apart }: DataCopy): Finding {
   return {
     ...SHOWN,
+    kind: 'data-split',
     severity: 'warning',
     subject: { kind: 'data', name },
     aspect: 'apart',

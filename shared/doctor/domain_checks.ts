@@ -6,6 +6,7 @@ export function checkDomains({ Faults }: DomainList): readonly Finding[] {
   return Faults.flatMap((fault) => {
     const [name] = fault.Domains;
     const common = {
+      kind: 'domain-fault',
       severity: fault.Severity,
       check: 'domains',
       command: fault.Command,

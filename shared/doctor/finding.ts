@@ -1,6 +1,7 @@
 // What the doctor reports, and the words that its checks share.
 import { counted } from '../formats/amount_text.ts';
 import { type Subject, WHOLE_CLUSTER } from '../model/alert.ts';
+import type { Kind } from './kinds.ts';
 
 /** Worst first. `critical`: broken now. `warning`: will break. `note`: worth knowing, and no alarm. */
 export const SEVERITIES = ['critical', 'warning', 'note'] as const;
@@ -27,6 +28,7 @@ export type Check =
   | 'stacks';
 
 export interface Finding {
+  readonly kind: Kind;
   readonly severity: Severity;
   readonly check: Check;
   /** Host name of the node on which to run the command. Empty: any manager. */

@@ -8,6 +8,7 @@ export function checkLoneImages(images: readonly LoneImage[]): readonly Finding[
   const hindered = images.filter(({ obstacle }) => obstacle !== '');
   const byService = new Map(hindered.toReversed().map((image) => [image.service, image]));
   return Array.from(byService.values(), ({ name, service, hostname, obstacle, remedy }) => ({
+    kind: 'image-lone',
     severity: 'warning',
     check: 'images',
     aspect: 'copies',

@@ -36,7 +36,7 @@ export function checkClocks(nodes: readonly Examined[]): readonly Finding[] {
     const problem = `The clock is ${spanText(skew)} ${skew > 0 ? 'ahead of' : 'behind'} the other nodes.`;
     return Math.abs(skew) < SKEW_MS.warning
       ? []
-      : [{ severity, check: 'clocks', node: node.name, problem, command: SET_CLOCK }];
+      : [{ kind: 'clock-wrong', severity, check: 'clocks', node: node.name, problem, command: SET_CLOCK }];
   });
 }
 
@@ -88,6 +88,7 @@ function closedPort({ target, peer: { protocol, port, address }, callers }: Sile
       ? ['IP protocol 50 (ESP)', 'esp']
       : [`${port}/${protocol}`, `${protocol} --dport ${port}`];
   return {
+    kind: 'port-closed',
     severity: 'critical',
     check: 'ports',
     node: target,

@@ -18,6 +18,7 @@ function atRisk({ id, names, isServing, risk }: ListedMirror): readonly Finding[
   const state = risk.isPassing ? 'is not safe yet' : isServing ? 'is at risk' : 'takes no writes';
   return [
     {
+      kind: 'mirror-at-risk',
       severity: risk.isPassing ? 'note' : isServing ? 'warning' : 'critical',
       check: 'mirrors',
       node: '',
@@ -35,6 +36,7 @@ function unmirrored({ name, hostname, unmetLabel }: DataCopy): readonly Finding[
   }
   return [
     {
+      kind: 'mirror-missing',
       severity: 'warning',
       check: 'mirrors',
       node: '',

@@ -65,11 +65,12 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
     ...checkDnsHook(facts),
     ...facts.missingParts.map((part): Local => {
       const [severity, problem, command] = PARTS[part];
-      return { severity, check: 'kernel', aspect: part, problem, command };
+      return { kind: 'kernel-lacks', severity, check: 'kernel', aspect: part, problem, command };
     }),
     ...facts.certificates.flatMap((life) => checkCertificate(life, facts.endedAt)),
     ...facts.networkProblems.slice(0, MAX_NETWORK_FINDINGS).map(
       (text): Local => ({
+        kind: 'network-fault',
         severity: 'critical',
         check: 'ports',
         problem: `The node reports of network ${text}`,
@@ -78,6 +79,7 @@ export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
     ),
     ...facts.networkNotes.slice(0, MAX_NETWORK_FINDINGS).map(
       (text): Local => ({
+        kind: 'network-fault',
         severity: 'note',
         check: 'ports',
         problem: `The node reports of network ${text}`,
@@ -91,7 +93,16 @@ function checkDnsHook({ dnsHookProblem }: NodeFacts): readonly Local[] {
   const problem = `As the leader, this manager could not run the DNS hook: ${dnsHookProblem}.`;
   return dnsHookProblem === undefined
     ? []
-    : [{ severity: 'warning', check: 'domains', aspect: 'dns-hook', problem, command: 'skein info' }];
+    : [
+        {
+          kind: 'dns-hook-unusable',
+          severity: 'warning',
+          check: 'domains',
+          aspect: 'dns-hook',
+          problem,
+          command: 'skein info',
+        },
+      ];
 }
 
 function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts): readonly Local[] {
@@ -99,6 +110,7 @@ function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts
     free < Math.max(critical, warning)
       ? [
           {
+            kind: 'disk-short',
             severity: free < critical ? 'critical' : 'warning',
             check: 'disk',
             problem: `The disk with skein's state has ${text} free.`,
@@ -125,7 +137,7 @@ function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts
 function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: number): readonly Local[] {
   if (kind === 'node' && now < notBefore) {
     const problem = `The clock is at least ${spanText(notBefore - now)} behind, so the node's certificate is not valid yet.`;
-    return [{ severity: 'critical', check: 'clocks', problem, command: SET_CLOCK }];
+    return [{ kind: 'clock-wrong', severity: 'critical', check: 'clocks', problem, command: SET_CLOCK }];
   }
   const left = notAfter - now;
   if (left > (kind === 'node' ? (notAfter - notBefore) * (1 - OVERDUE_PART_OF_LIFE) : NOTICE_MS[kind])) {
@@ -133,6 +145,7 @@ function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: n
   }
   const found = (subject: string, advice: string, command: string): readonly Local[] => [
     {
+      kind: 'certificate-ends',
       severity: left > 0 ? 'warning' : 'critical',
       check: 'certificates',
       aspect: kind,
@@ -166,5 +179,7 @@ function checkSettings({ dockerSettings }: NodeFacts): readonly Local[] {
   ];
   const problem = `skeind does not use /etc/docker/daemon.json. ${parts.join(' ')}`;
   const command = 'diff -N /etc/docker/daemon.json /etc/skein/daemon.json';
-  return parts.length === 0 ? [] : [{ severity: 'note', check: 'settings', problem, command }];
+  return parts.length === 0
+    ? []
+    : [{ kind: 'settings-unused', severity: 'note', check: 'settings', problem, command }];
 }

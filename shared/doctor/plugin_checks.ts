@@ -36,6 +36,7 @@ export function checkPlugins(nodes: readonly Node[], tasks: readonly Task[]): re
 
 function silentPlugin({ plugin, hostname, services }: Outage): Finding {
   return {
+    kind: 'plugin-silent',
     severity: 'warning',
     check: 'data',
     node: hostname,

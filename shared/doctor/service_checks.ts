@@ -62,6 +62,7 @@ function findingOf(
   copies: readonly DataCopy[],
 ): Finding {
   const found = (problem: string, verb = 'ps --no-trunc'): Finding => ({
+    kind: count === 0 ? 'update-failed' : 'service-fault',
     severity: 'warning',
     check: 'services',
     node: '',
@@ -82,6 +83,7 @@ function findingOf(
           `${name} has ${counted(count, 'task')} waiting for data. ${count === 1 ? 'It' : 'One'} ${reason}.`,
         ),
         ...waitCommands(name, copies),
+        kind: 'data-awaited',
         severity: 'critical',
         check: 'data',
       };

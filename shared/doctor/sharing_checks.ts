@@ -14,6 +14,7 @@ export function checkSharing(copies: readonly DataCopy[]): readonly Finding[] {
       judged,
       ([text, name]): Finding => ({
         ...SHOWN,
+        kind: 'data-split',
         severity: 'warning',
         subject: { kind: 'data', name },
         aspect: 'writers',
@@ -36,6 +37,7 @@ function twins(copies: readonly DataCopy[]): readonly Finding[] {
     .filter(({ name, state, users }) => state === 'home' && users.length > 0 && unused.has(name))
     .map(({ name, hostname }) => ({
       ...SHOWN,
+      kind: 'data-unused',
       severity: 'note',
       problem: `Volume ${name} has its home on ${hostname}. No service uses the volume of that name on ${namesText(unused.get(name) ?? [])}, which may have other files.`,
     }));

@@ -18,6 +18,7 @@ export function checkStacks(releases: readonly Release[]): readonly Finding[] {
   return [...newest.values()]
     .filter(({ state }) => state === 'failed')
     .map(({ stack, number, author, changes }) => ({
+      kind: 'deploy-failed',
       severity: 'warning',
       check: 'stacks',
       node: '',
@@ -43,6 +44,7 @@ export function checkFailedUpdates(
     previousSpec === undefined &&
     (updateStatus.startedAt ?? 0) > (judgedUntil.get(spec.labels[STACK_LABEL] ?? '') ?? 0);
   return services.filter(hasFailed).map(({ spec: { name } }) => ({
+    kind: 'update-failed',
     severity: 'warning',
     check: 'services',
     node: '',

@@ -21,9 +21,11 @@ export function checkTraefik({ spec }: Service): readonly Finding[] {
   const label = `traefik.${has(/^traefik\.docker\./) ? 'docker' : 'swarm'}.lbswarm=true`;
   return [
     {
+      kind: 'traefik-drops',
       severity: 'note',
       check: 'services',
       node: '',
+      subject: { kind: 'service', name: spec.name },
       problem: `Updates of ${spec.name} drop requests, because Traefik sends to stopped replicas for up to 15 s. Add this label, in the stack file too.`,
       command: `skein service update --label-add ${label} ${shellWord(spec.name)}`,
     },

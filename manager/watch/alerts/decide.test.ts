@@ -10,6 +10,7 @@ const H2 = { kind: 'node', name: 'h2' };
 
 function sighting(over: Partial<Finding>, more: Partial<Sighting> = {}): Sighting {
   const finding: Finding = {
+    kind: 'service-fault',
     severity: 'warning',
     check: 'services',
     node: '',
@@ -34,9 +35,12 @@ function sighting(over: Partial<Finding>, more: Partial<Sighting> = {}): Sightin
 const failing = (name: string, more: Partial<Sighting> = {}) =>
   sighting({ subject: { kind: 'service', name } }, more);
 const WEB = failing('web');
-const DOWN = sighting({ severity: 'critical', check: 'nodes', node: 'h2' }, { services: ['db', 'web'] });
+const DOWN = sighting(
+  { kind: 'node-absent', severity: 'critical', check: 'nodes', node: 'h2' },
+  { services: ['db', 'web'] },
+);
 const disk = (severity: Finding['severity'], problem = 'little') =>
-  sighting({ severity, check: 'disk', node: 'h2', problem }, { witnesses: ['h2'] });
+  sighting({ kind: 'disk-short', severity, check: 'disk', node: 'h2', problem }, { witnesses: ['h2'] });
 
 type Stretch = readonly [seconds: number, sightings: readonly Sighting[], over?: Partial<Look>];
 

@@ -1,7 +1,7 @@
 // What a time without a leader is called in messages, and what a manager remembers of it. Pure.
+import { plain } from '../../../shared/doctor/plain_line.ts';
 import { START_DAEMON } from '../../../shared/doctor/finding.ts';
 import { type AlertReport, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
-import { plain } from './report.ts';
 
 const MAX_HOSTNAME_CHARACTERS = 100;
 

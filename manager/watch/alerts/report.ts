@@ -1,16 +1,15 @@
 // Makes the report of an alert from its findings: a title, and as many findings as fit into a message. Pure.
 import { type Check, type Finding, subjectOf } from '../../../shared/doctor/finding.ts';
+import { plain } from '../../../shared/doctor/plain_line.ts';
+import { MAX_NAME_CHARACTERS, titleOf } from '../../../shared/doctor/title.ts';
 import { counted } from '../../../shared/formats/amount_text.ts';
-import { truncateText } from '../../../shared/formats/units.ts';
 import {
   type AlertFinding,
   type AlertReport,
   isSameSubject,
   type Subject,
-  subjectText,
   WHOLE_CLUSTER,
 } from '../../../shared/model/alert.ts';
-import { beginningOf } from '../../../shared/text.ts';
 
 /** Of all findings in a report. The store keeps a hundred reports in one record. */
 const MAX_REPORT_CHARACTERS = 3_000;
@@ -18,31 +17,29 @@ const MAX_PROBLEM_CHARACTERS = 700;
 /** A longer command is left out, because half of one could do harm. */
 const MAX_COMMAND_CHARACTERS = 400;
 const MAX_COMMANDS = 3;
-const MAX_NAME_CHARACTERS = 100;
 const MAX_SERVICES = 50;
 
-/** Each continues the name of the subject. The first one that an alert has gives its title. */
-const TROUBLES: Readonly<Record<Check, string>> = {
-  nodes: 'does not answer',
-  disk: 'is short of disk space',
-  managers: 'has trouble with a manager',
-  data: 'has trouble with data',
-  services: 'has a fault',
-  stacks: 'has a failed deploy',
-  mirrors: 'has trouble with a mirror',
-  backups: 'has trouble with backups',
-  domains: 'has trouble with HTTPS',
-  certificates: 'has trouble with a certificate',
-  ports: 'has trouble with the network',
-  memory: 'is short of memory',
-  clocks: 'has a wrong clock',
-  kernel: 'lacks a part of the kernel',
-  alerts: 'takes no alerts',
-  images: 'lacks images',
-  access: 'has trouble with a grant',
-  settings: 'has wrong settings',
-};
-const ORDER = Object.keys(TROUBLES);
+/** Causes come before what follows from them. The first finding of an alert gives its title. */
+const ORDER: readonly Check[] = [
+  'nodes',
+  'disk',
+  'managers',
+  'data',
+  'services',
+  'stacks',
+  'mirrors',
+  'backups',
+  'domains',
+  'certificates',
+  'ports',
+  'memory',
+  'clocks',
+  'kernel',
+  'alerts',
+  'images',
+  'access',
+  'settings',
+];
 
 export interface ReportWish extends Pick<AlertReport, 'number' | 'since' | 'services'> {
   /** Undefined: the findings have many subjects. */
@@ -65,7 +62,7 @@ export function reportOf({ number, since, services, subject, findings }: ReportW
     title:
       subject === undefined || first === undefined
         ? `the cluster has ${counted(findings.length, 'fault')}`
-        : `${plain(subjectText(subjectOf(first)), MAX_NAME_CHARACTERS)} ${TROUBLES[first.check]}`,
+        : titleOf(first),
     subject: subject ?? WHOLE_CLUSTER,
     isCritical: findings.some(({ severity }) => severity === 'critical'),
     since,
@@ -99,13 +96,4 @@ function cutFinding({ severity, check, node, problem, command, otherwise = [] }:
     problem: plain(problem, MAX_PROBLEM_CHARACTERS),
     commands: isWhole ? commands : ['skein doctor'],
   };
-}
-
-/** One line. Nodes and programs write parts of it, and must not forge a line with a command. */
-export function plain(text: string, maxCharacters: number): string {
-  const line = beginningOf(text, 4 * maxCharacters).replace(
-    /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu,
-    ' ',
-  );
-  return truncateText(line, maxCharacters);
 }

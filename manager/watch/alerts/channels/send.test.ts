@@ -21,7 +21,14 @@ const tls = await selfSigned('channel');
 function letterOf(name: string, problems: readonly string[]): Letter {
   const findings = problems.map(
     (problem) =>
-      ({ severity: 'critical', check: 'nodes', node: name, problem, command: 'skein doctor' }) as const,
+      ({
+        kind: 'node-absent',
+        severity: 'critical',
+        check: 'nodes',
+        node: name,
+        problem,
+        command: 'skein doctor',
+      }) as const,
   );
   const report = reportOf({
     number: 7,
