@@ -191,7 +191,7 @@ it('a node that hangs is an alert, and its full disk is not over meanwhile', asy
   await pass(90);
   world.factsOfH2 = () => 'hanging';
   await pass(300);
-  expect(got('phone')).toEqual([FULL, 'WARNING: node h2 does not answer']);
+  expect(got('phone')).toEqual([FULL, 'WARNING: node h2 was not examined']);
 });
 
 it('the only manager tells of its full disk without a write', async () => {
