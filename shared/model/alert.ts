@@ -25,11 +25,15 @@ export interface ChannelSpec {
 }
 
 export interface Channel extends ChannelSpec {
-  /** The serial number of the last message that it has taken. */
+  /** The serial number of the last message that it has taken, or that was left out. */
   readonly delivered: number;
   /** Why the last try has failed. Empty if it has not. */
   readonly error: string;
   readonly failingSince: number;
+  /** Messages up to `delivered` that it never got, and of which it was not told yet. Absent: none. */
+  readonly missed?: number;
+  /** Numbers of the alerts of which it has got no message. Absent: none. */
+  readonly unheard?: readonly number[];
 }
 
 /** A finding of the doctor, cut to the size of a message. */

@@ -31,6 +31,8 @@ export interface Outage {
   readonly hostname: string;
   readonly since: number;
   readonly until: number;
+  /** Names of the channels that were told of it. Empty if a manager of 1.2.0 reports. */
+  readonly told: readonly string[];
 }
 
 export interface AlertService {

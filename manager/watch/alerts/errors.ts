@@ -11,6 +11,15 @@ export function channelFailed(reason: string): SkeinError {
   return new SkeinError('conflict', 'channel-failed', reason);
 }
 
+/** `message-refused`: the server works, and will never take this message. It may take the next one. */
+export function messageRefused(reason: string): SkeinError {
+  return new SkeinError('conflict', 'message-refused', reason);
+}
+
+export function isRefusal(error: unknown): boolean {
+  return error instanceof SkeinError && error.code === 'message-refused';
+}
+
 /** `channel-not-found` */
 export function noSuchChannel(name: string): SkeinError {
   return new SkeinError(

@@ -5,7 +5,7 @@ import { type AlertReport, WHOLE_CLUSTER } from '../../../shared/model/alert.ts'
 
 const MAX_HOSTNAME_CHARACTERS = 100;
 
-/** An outage of which this manager has begun to tell. */
+/** An outage of which this manager has told a channel. */
 export interface ToldOutage {
   readonly since: number;
   /** When each channel last took a message about it. */

@@ -41,6 +41,7 @@ export class OutageWatch implements Startable {
   private readonly loop: PassLoop;
   /** Since when there is a leader, or none. */
   private phase = { hasLeader: true, since: 0, monotonic: 0 };
+  /** Undefined until a channel has taken a message. So a manager that was only cut off has no end to tell. */
   private outage: ToldOutage | undefined;
   private lastEnd = { at: Number.NEGATIVE_INFINITY, relapses: 0 };
   /** When each channel may be tried next, monotonic. */
@@ -59,7 +60,7 @@ export class OutageWatch implements Startable {
 
   /** The other managers ask for this. */
   get hasTold(): boolean {
-    return (this.outage?.told.length ?? 0) > 0;
+    return this.outage !== undefined;
   }
 
   /** Raft must have started. */
@@ -90,7 +91,8 @@ export class OutageWatch implements Startable {
 
   private plan(): void {
     this.timer?.cancel();
-    if (!this.phase.hasLeader || this.outage !== undefined) {
+    const hasWork = !this.phase.hasLeader || this.outage !== undefined;
+    if (hasWork && !this.ending.signal.aborted) {
       this.timer = this.dependencies.clock.after(LOOK_MS, () => this.loop.wake());
     }
   }
@@ -119,10 +121,9 @@ export class OutageWatch implements Startable {
     if (due.length === 0 || !(this.hasTold || (await this.hasTurn(lastedMs))) || this.phase.hasLeader) {
       return;
     }
-    this.outage ??= { since: this.phase.since, told: [] };
     for (const channel of due) {
       this.retryAt.set(channel.name, clock.monotonic() + RETRY_MS);
-      void this.sendTo(channel, this.outage.since);
+      void this.sendTo(channel, this.outage?.since ?? this.phase.since);
     }
   }
 
@@ -172,6 +173,8 @@ export class OutageWatch implements Startable {
     }
     const others = this.outage?.told.filter((one) => one.channel !== channel.name) ?? [];
     this.remember({ since, told: [...others, { channel: channel.name, at: letter.at }] });
+    // A leader may have come meanwhile, and ended the timer.
+    this.plan();
   }
 
   private async endIfCalm(lastedMs: number): Promise<void> {
@@ -183,7 +186,12 @@ export class OutageWatch implements Startable {
     }
     const until = this.phase.since;
     await leader.endOutage(
-      { hostname: this.hostname(), since: outage.since, until },
+      {
+        hostname: this.hostname(),
+        since: outage.since,
+        until,
+        told: outage.told.map(({ channel }) => channel),
+      },
       { peer: { kind: 'local' }, signal: this.ending.signal },
     );
     this.lastEnd = { at: until, relapses };

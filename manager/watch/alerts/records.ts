@@ -8,6 +8,7 @@ import {
   type Notice,
   type Watch,
 } from '../../../shared/model/alert.ts';
+import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import type { ChannelView } from '../../../shared/protocol/alerts.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 
@@ -16,6 +17,9 @@ const WATCH_ID = 'watch';
 const MAX_WAITING_MESSAGES = 200;
 /** With leading zeros, the order of ids is that of the messages. */
 const SERIAL_DIGITS = 12;
+
+/** Above the number of alerts that can be open. */
+const MAX_UNHEARD = 200;
 
 const channelId = (name: string) => `channel-${name}`;
 const messageId = (serial: number) => `message-${String(serial).padStart(SERIAL_DIGITS, '0')}`;
@@ -57,7 +61,13 @@ export function channelViews(view: ReadView): readonly ChannelView[] {
   }));
 }
 
-export function putChannel(tx: WriteTransaction, channel: Channel): void {
+export function putChannel(tx: WriteTransaction, { missed = 0, unheard = [], ...rest }: Channel): void {
+  const managersKnowGaps = managerUpgradeProblem(tx.managers(), 'findings', '') === undefined;
+  const channel = {
+    ...rest,
+    ...(managersKnowGaps && missed > 0 && { missed }),
+    ...(managersKnowGaps && unheard.length > 0 && { unheard: unheard.slice(-MAX_UNHEARD) }),
+  };
   put(tx, channelId(channel.name), { kind: 'channel', channel });
   dropDelivered(tx);
 }
@@ -94,12 +104,39 @@ export function skipUsedSerials(tx: WriteTransaction): void {
 }
 
 /** Stores how a try has ended. @param error empty if the channel has answered */
-export function noteTry(tx: WriteTransaction, tried: Channel, error: string, serial = 0): void {
+export function noteTry(tx: WriteTransaction, tried: Channel, error: string): void {
   const channel = channelOf(tx, tried.name);
-  if (channel?.address === tried.address && (channel.error !== error || channel.delivered < serial)) {
+  if (channel?.address === tried.address && channel.error !== error) {
     const failingSince = error === '' ? 0 : channel.failingSince || tx.now;
-    putChannel(tx, { ...channel, delivered: Math.max(channel.delivered, serial), error, failingSince });
+    putChannel(tx, { ...channel, error, failingSince });
   }
+}
+
+/** `needless`: it was not sent, and the channel has lost nothing by that. */
+export type Fate = 'taken' | 'refused' | 'needless';
+
+/** Moves the channel past a message. */
+export function noteFate(tx: WriteTransaction, tried: Channel, message: AlertMessage, fate: Fate): void {
+  const channel = channelOf(tx, tried.name);
+  if (channel?.address !== tried.address || channel.delivered >= message.serial) {
+    return;
+  }
+  const { number } = message.report;
+  const missed = missedBefore(channel, message);
+  const wasUnheard = message.event === 'begin' || channel.unheard?.includes(number) === true;
+  const staysUnheard = wasUnheard && fate !== 'taken' && message.event !== 'end';
+  const others = channel.unheard?.filter((one) => one !== number) ?? [];
+  putChannel(tx, {
+    ...channel,
+    delivered: message.serial,
+    missed: { taken: 0, refused: missed + 1, needless: missed }[fate],
+    unheard: staysUnheard ? [...others, number] : others,
+  });
+}
+
+/** Those that it has refused, and those that were dropped because too many waited. */
+export function missedBefore({ missed = 0, delivered }: Channel, { serial }: AlertMessage): number {
+  return missed + serial - delivered - 1;
 }
 
 function dropDelivered(tx: WriteTransaction): void {

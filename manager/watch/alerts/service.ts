@@ -89,7 +89,8 @@ export class AlertCalls implements AlertService {
       const untold = (isFirst ? watch.alerts : []).map(
         ({ report }) => ({ event: 'begin', at: tx.now, report }) as const,
       );
-      putChannel(tx, { ...spec, rootPem, delivered: watch.lastSerial, error: '', failingSince: 0 });
+      const unheard = spec.type === 'heartbeat' ? [] : watch.alerts.map(({ report }) => report.number);
+      putChannel(tx, { ...spec, rootPem, delivered: watch.lastSerial, error: '', failingSince: 0, unheard });
       putWatch(tx, watch, untold);
     });
   }
@@ -145,12 +146,16 @@ export class AlertCalls implements AlertService {
     });
   }
 
-  async endOutage({ hostname, since, until }: Outage): Promise<void> {
+  async endOutage({ hostname, since, until, told }: Outage): Promise<void> {
     await this.dependencies.store.update((tx) => {
       const watch = watchOf(tx);
       if (hasChannels(tx) && since > watch.outageEndedAt) {
         const notice = { event: 'end', at: until, report: outageReportOf(hostname, since) } as const;
         putWatch(tx, { ...watch, outageEndedAt: Math.max(since, until) }, [notice]);
+        const untold = told.length === 0 ? [] : channelsOf(tx).filter(({ name }) => !told.includes(name));
+        for (const channel of untold.filter(({ type }) => type !== 'heartbeat')) {
+          putChannel(tx, { ...channel, unheard: [...(channel.unheard ?? []), notice.report.number] });
+        }
       }
     });
   }

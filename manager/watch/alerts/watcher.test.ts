@@ -16,7 +16,7 @@ import { type Happening, happeningsOf } from '../overview/happenings.ts';
 import { VolumePlaces } from '../../store/volume_places.ts';
 import type { Letter, Send } from './channels/api.ts';
 import { titleOf } from './channels/words.ts';
-import { channelFailed } from './errors.ts';
+import { channelFailed, messageRefused } from './errors.ts';
 import { putWatch, skipUsedSerials, watchOf } from './records.ts';
 import { outageReportOf } from './outage.ts';
 import { AlertCalls } from './service.ts';
@@ -46,6 +46,7 @@ async function scene(...channels: readonly string[]) {
   });
   const world = {
     moods: new Map<string, 'down' | 'hanging'>(),
+    refuses: (_letter: Letter) => false,
     freeOnH1: undefined as number | undefined,
     factsOfH2: (): Partial<NodeFacts> | 'hanging' => ({}),
     questions: [] as string[],
@@ -58,6 +59,9 @@ async function scene(...channels: readonly string[]) {
   const send: Send = async ({ name }, letter, signal) => {
     if (world.moods.has(name)) {
       throw world.moods.get(name) === 'down' ? channelFailed('it is down') : await hang(signal);
+    }
+    if (letter !== undefined && world.refuses(letter)) {
+      throw messageRefused('it is too long');
     }
     world.letters.push([name, letter]);
   };
@@ -183,6 +187,63 @@ it('a channel hears how many messages it has missed', async () => {
     [11, 10],
     [12, 0],
   ]);
+});
+
+it('a refused message is left out and counted, and the next ones arrive', async () => {
+  const { store, world, pass } = await scene('phone');
+  const notice = { event: 'begin', at: 1, report: outageReportOf('h1', 1) } as const;
+  world.refuses = ({ serial }) => serial === 1;
+  await store.update((tx) => putWatch(tx, watchOf(tx), [notice]));
+  await pass(50);
+  await store.update((tx) => putWatch(tx, watchOf(tx), [{ ...notice, event: 'end' }, notice]));
+  await pass(10);
+  expect(world.letters.map(([, letter]) => [letter?.serial, letter?.missed])).toEqual([
+    [2, 1],
+    [3, 0],
+  ]);
+});
+
+it('the heartbeat stops while no channel delivers', async () => {
+  const { world, calls, clock, add, pass, fill, got } = await scene('mail', 'phone');
+  const beatsIn = async (seconds: number) => {
+    const before = got('pulse').length;
+    await pass(seconds);
+    return got('pulse').length - before;
+  };
+  await add('pulse', 'heartbeat');
+  world.moods.set('mail', 'down');
+  fill(0);
+  await pass(100);
+  expect(await beatsIn(70)).toBeGreaterThan(0);
+  world.moods.set('phone', 'down');
+  fill();
+  await pass(100);
+  expect(await beatsIn(200)).toBe(0);
+  const [finding] = checkChannels((await calls.getStatus(CONTEXT)).channels, clock.now());
+  expect(finding?.problem).toContain('No heartbeat is sent');
+  world.moods.delete('phone');
+  expect(await beatsIn(70)).toBeGreaterThan(0);
+});
+
+it('a channel gets no end of an alert whose begin was before its time', async () => {
+  const { add, pass, fill, got } = await scene('phone');
+  fill(0);
+  await pass(100);
+  await add('late');
+  fill();
+  await pass(100);
+  expect([got('phone'), got('late')]).toEqual([[FULL, ROOMY], []]);
+});
+
+it('only the channels that were told of a lost majority get its end', async () => {
+  const { calls, pass, got } = await scene('mail', 'phone');
+  await calls.endOutage({ hostname: 'h1', since: 1, until: 2, told: ['phone'] });
+  await pass(10);
+  expect([got('mail').length, got('phone').length]).toEqual([0, 1]);
+  // A manager of 1.2.0 names no channel.
+  await calls.endOutage({ hostname: 'h1', since: 3, until: 4, told: [] });
+  await pass(10);
+  expect([got('mail').length, got('phone').length]).toEqual([1, 2]);
 });
 
 it('a node that hangs is an alert, and its full disk is not over meanwhile', async () => {

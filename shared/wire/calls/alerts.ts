@@ -50,9 +50,10 @@ export const muteRequest = bytesCodec(
 export const outageReport = bytesCodec(
   messages.message('AlertOutage'),
   (outage: Outage) => outage,
-  ({ hostname, since, until }): Outage => ({
+  ({ hostname, since, until, told }): Outage => ({
     hostname,
     since: integer(since, 'AlertOutage.since'),
     until: integer(until, 'AlertOutage.until'),
+    told,
   }),
 );

@@ -52,6 +52,8 @@ export function encodeAlerting(record: Alerting): Encoded<Alerting__Output> {
       delivered: channel.delivered,
       error: channel.error,
       failingSince: channel.failingSince,
+      missed: channel.missed ?? 0,
+      unheard: channel.unheard ?? [],
     },
     message: message && { ...message, event: alertEvents.encode(message.event) },
     watch: record.kind === 'watch' ? record.watch : undefined,
@@ -69,12 +71,17 @@ export function decodeAlerting(wire: Alerting__Output): Alerting {
 function decodeDetails(wire: Alerting__Output): AlertingDetails {
   switch (wire.variant) {
     case 'channel': {
-      const { spec, delivered, error, failingSince } = required(wire.channel, 'Alerting.channel');
+      const { spec, delivered, error, failingSince, missed, unheard } = required(
+        wire.channel,
+        'Alerting.channel',
+      );
       const channel = {
         ...decodeChannelSpec(required(spec, 'AlertChannel.spec')),
         delivered: integer(delivered, 'AlertChannel.delivered'),
         error,
         failingSince: integer(failingSince, 'AlertChannel.failing_since'),
+        ...(missed > 0 && { missed }),
+        ...(unheard.length > 0 && { unheard: unheard.map((one) => integer(one, 'AlertChannel.unheard')) }),
       };
       return { kind: 'channel', channel };
     }

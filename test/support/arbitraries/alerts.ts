@@ -34,8 +34,10 @@ export const alertChannel = fc.record(
     delivered: count,
     error: text,
     failingSince: count,
+    missed: fc.integer({ min: 1, max: 1_000 }),
+    unheard: fc.array(count, { minLength: 1, maxLength: 2 }),
   },
-  plain,
+  { ...plain, requiredKeys: ['name', 'type', 'address', 'rootPem', 'delivered', 'error', 'failingSince'] },
 );
 
 export const alertMessage = fc.record(

@@ -4,12 +4,12 @@ import type { AlertMessage, ChannelSpec } from '../../../../shared/model/alert.t
 /** A message on its way to one channel. Its serial number is 0 if it was never stored. */
 export interface Letter extends AlertMessage {
   readonly clusterId: string;
-  /** Earlier messages that were dropped while this channel was down. */
+  /** Earlier messages that this channel has refused, or that were dropped while it was down. */
   readonly missed: number;
 }
 
 /**
  * Ends within a limit. A heartbeat needs no letter.
- * @throws SkeinError `channel-failed`, whose message has no part of the address
+ * @throws SkeinError `channel-failed` or `message-refused`, whose message has no part of the address
  */
 export type Send = (channel: ChannelSpec, letter: Letter | undefined, signal: AbortSignal) => Promise<void>;

@@ -1,14 +1,17 @@
 // Sends one letter as plain text by SMTP. Only this file knows nodemailer, which is loaded at the first mail.
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, isIPv6 } from 'node:net';
+import { hostname } from 'node:os';
 import { untilAborted } from '../../../../shared/async/until_aborted.ts';
-import { channelFailed } from '../errors.ts';
+import { channelFailed, messageRefused } from '../errors.ts';
 import type { MailAddress } from './address.ts';
 import type { Letter } from './api.ts';
-import { mailReason } from './reasons.ts';
+import { isRefusedMail, mailReason } from './reasons.ts';
 import { bodyOf, titleOf } from './words.ts';
 
 const MAX_ANSWER_BYTES = 64 * 1024;
+/** Strict relays refuse a name without a dot, and one that only this host or its network knows. */
+const PRIVATE_NAME = /^[^.]*$|^localhost\.|\.(?:localhost|localdomain|local)$/i;
 
 export async function sendMail(
   address: MailAddress,
@@ -26,6 +29,7 @@ export async function sendMail(
       host,
       port,
       connection,
+      name: greetingName(hostname(), from, connection.localAddress ?? ''),
       secure: tls === 'implicit',
       requireTLS: tls === 'starttls',
       ignoreTLS: tls === 'off',
@@ -43,7 +47,9 @@ export async function sendMail(
     };
     const sent = transport
       .sendMail(mail)
-      .catch((error: unknown) => Promise.reject(channelFailed(mailReason(error))));
+      .catch((error: unknown) =>
+        Promise.reject((isRefusedMail(error) ? messageRefused : channelFailed)(mailReason(error))),
+      );
     const { rejected } = await untilAborted(sent, signal);
     // Only a test fails for this. A retry of an alert would reach the other recipients again and again.
     if (rejected.length > 0 && letter.event === 'test') {
@@ -52,4 +58,11 @@ export async function sendMail(
   } finally {
     connection.destroy();
   }
+}
+
+/** What follows `EHLO`: the host's full name, else the sender's domain, else the address of the connection. */
+export function greetingName(hostName: string, sender: string, localAddress: string): string {
+  const domain = sender.slice(sender.indexOf('@') + 1);
+  const literal = isIPv6(localAddress) ? `[IPv6:${localAddress}]` : `[${localAddress}]`;
+  return [hostName, domain].find((name) => !PRIVATE_NAME.test(name)) ?? literal;
 }

@@ -54,6 +54,12 @@ function hintFor(status: number): string {
 export function mailReason(error: unknown): string {
   const status = fieldOf(error, 'responseCode');
   const answer = typeof status === 'number' ? ` (status ${status})` : '';
+  if (status === 421) {
+    return `the server takes no mail from this host now${answer}: it is busy, limits the rate, or does not know this host as a sender`;
+  }
+  if (isRefusedGreeting(error)) {
+    return `the server refuses this host${answer}: allow the addresses of all managers there`;
+  }
   switch (fieldOf(error, 'code')) {
     case 'EAUTH':
       return `the server refuses the user or the password${answer}`;
@@ -71,6 +77,18 @@ export function mailReason(error: unknown): string {
     default:
       return `the server has closed the connection, or does not speak SMTP at this port${answer}`;
   }
+}
+
+/** The server has read the message, and refuses it for good. */
+export function isRefusedMail(error: unknown): boolean {
+  return fieldOf(error, 'code') === 'EMESSAGE' && Number(fieldOf(error, 'responseCode')) >= 500;
+}
+
+/** A server that answers with a status of SMTP speaks it. */
+function isRefusedGreeting(error: unknown): boolean {
+  const status = Number(fieldOf(error, 'responseCode'));
+  const isAtGreeting = ['CONN', 'EHLO', 'HELO'].includes(String(fieldOf(error, 'command')));
+  return isAtGreeting && status >= 400 && status < 600;
 }
 
 /** nodemailer replaces the code of such an error with its own. */

@@ -8,9 +8,11 @@ import { CHANNEL_KINDS, type ChannelKind } from '../../../../shared/model/alert.
 import { mailServer, webServer } from '../../../../test/support/alert_servers.ts';
 import { selfSigned } from '../../../../test/support/self_signed.ts';
 import { VirtualClock } from '../../../../test/support/virtual_clock.ts';
+import { isRefusal } from '../errors.ts';
 import { reportOf } from '../report.ts';
 import { checkAddress } from './address.ts';
 import type { Letter } from './api.ts';
+import { greetingName } from './mail.ts';
 import { requestOf } from './requests.ts';
 import { sender } from './send.ts';
 
@@ -53,6 +55,14 @@ function send(
   return sender(clock)({ name: 'c', type, address, rootPem }, letter, new AbortController().signal).then(
     () => '',
     errorMessage,
+  );
+}
+
+function isRefused(type: ChannelKind, address: string): Promise<boolean> {
+  const channel = { name: 'c', type, address, rootPem: '' };
+  return sender(new VirtualClock())(channel, LETTER, new AbortController().signal).then(
+    () => false,
+    isRefusal,
   );
 }
 
@@ -163,9 +173,30 @@ describe('a channel on the web', () => {
     expect(got.map((request) => request.url)).toEqual(['/sesame?wait=true']);
   });
 
-  it('an answer without end is not read', async () => {
+  it('only a status that is about the message is a refusal', async () => {
+    const { url } = await closed(
+      webServer({ answer: (response, { url }) => response.writeHead(Number(url.slice(1))).end() }),
+    );
+    const refused: number[] = [];
+    for (const status of [200, 400, 401, 404, 413, 429, 503]) {
+      if (await isRefused('webhook', `${url}/${status}`)) {
+        refused.push(status);
+      }
+    }
+    expect(refused).toEqual([400, 413]);
+  });
+
+  it('a heartbeat fails if the service knows no such check', async () => {
+    const { url } = await closed(
+      webServer({ answer: (response, { url }) => response.end(url === '/gone' ? 'OK (not found)' : 'OK') }),
+    );
+    expect(await send('heartbeat', `${url}/gone`)).toContain('knows no such check');
+    expect(await send('heartbeat', `${url}/ping`)).toBe('');
+  });
+
+  it.each(['webhook', 'heartbeat'] as const)('an answer without end is not read for a %s', async (type) => {
     const { place, sockets } = await rawServer((socket) => socket.write('HTTP/1.1 200 OK\r\n\r\nand so on'));
-    expect(await send('webhook', `http://${place}`)).toBe('');
+    expect(await send(type, `http://${place}`)).toBe('');
     await expect.poll(() => sockets[0]?.destroyed).toBe(true);
   });
 
@@ -207,6 +238,46 @@ describe('mail', () => {
     const { url } = await closed(mailServer(tls));
     const letter = { ...LETTER, event: 'test' } as const;
     expect(await send('mail', url.replace(right, wrong), { rootPem: tls.cert, letter })).toBe(reason);
+  });
+
+  it.each([
+    ['h1.shop.test', 'a@mail.test', 'h1.shop.test'],
+    ['h1', 'a@mail.test', 'mail.test'],
+    ['localhost.localdomain', 'a@mail.test', 'mail.test'],
+    ['h1', 'root@localhost', '[192.0.2.1]'],
+  ])('host %s with the sender %s greets as %s', (host, from, name) => {
+    expect(greetingName(host, from, '192.0.2.1')).toBe(name);
+  });
+
+  it.each([
+    ['421 4.7.0 not now', 'takes no mail from this host now (status 421)'],
+    ['550 go away', 'refuses this host (status 550)'],
+  ])('the answer %j to the greeting has its reason', async (answer, reason) => {
+    const greetings: string[] = [];
+    const { place } = await rawServer((socket) => {
+      socket.write('220 relay\r\n');
+      socket.on('data', (line) => {
+        greetings.push(String(line));
+        socket.write(`${answer}\r\n`);
+      });
+    });
+    expect(await send('mail', `smtp://${place}?from=a@b.test&to=a@b.test&tls=off`)).toContain(reason);
+    expect(greetings[0]).toMatch(/^EHLO [\w-]+\./);
+  });
+
+  it.each([
+    [554, true],
+    [451, false],
+  ])('status %i after the text is a refusal: %s', async (responseCode, isForGood) => {
+    const { url } = await closed(
+      mailServer({
+        disabledCommands: ['STARTTLS'],
+        allowInsecureAuth: true,
+        onData: (stream, _session, done) =>
+          stream.resume().on('end', () => done(Object.assign(new Error('no'), { responseCode }))),
+      }),
+    );
+    expect(await isRefused('mail', `${url}&tls=off`)).toBe(isForGood);
   });
 
   it('a greeting without end is cut off', async () => {

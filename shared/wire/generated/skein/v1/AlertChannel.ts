@@ -8,6 +8,8 @@ export interface AlertChannel {
   'delivered'?: (number | string | Long);
   'error'?: (string);
   'failingSince'?: (number | string | Long);
+  'missed'?: (number);
+  'unheard'?: (number | string | Long)[];
 }
 
 export interface AlertChannel__Output {
@@ -15,4 +17,6 @@ export interface AlertChannel__Output {
   'delivered': (number);
   'error': (string);
   'failingSince': (number);
+  'missed': (number);
+  'unheard': (number)[];
 }

@@ -6,10 +6,12 @@ export interface AlertOutage {
   'hostname'?: (string);
   'since'?: (number | string | Long);
   'until'?: (number | string | Long);
+  'told'?: (string)[];
 }
 
 export interface AlertOutage__Output {
   'hostname': (string);
   'since': (number);
   'until': (number);
+  'told': (string)[];
 }
