@@ -169,13 +169,9 @@ it('lists domains as a table, or as blocks on a narrow terminal', async () => {
   );
 });
 
-it('shows the same faults in the list, in its JSON and in top', async () => {
+it('shows the same faults in the list and in its JSON', async () => {
   expect((await run('domain ls', [BROKEN])).stderr).toBe(
     `\nEntry nodes, failed: h1 (10.0.0.1)\n${FAULT_LINES}`,
   );
   expect(JSON.parse((await run('domain ls --format json', [BROKEN])).stdout).Faults).toEqual(BROKEN.Faults);
-  expect(JSON.parse((await run('top --format json', [BROKEN])).stdout)).toMatchObject({
-    Nodes: [{ Fault: 'No HAProxy. Run there: install' }],
-    Services: [{ Fault: 'a.test: No port. Run: update' }],
-  });
 });

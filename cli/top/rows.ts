@@ -1,15 +1,17 @@
-// Turns the API's lists into the rows of `skein top`: use and reservations added up, and what is wrong with each. Pure.
+// Turns the API's lists into the rows of `skein top`: use and reservations added up, and the leader's worst finding about each.
+// Pure.
 import type { DomainList } from '../../shared/api/domain_list.ts';
-import { isNodeFaulty, RECENT_MS } from '../../shared/api/faults.ts';
 import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
+import type { FindingJson } from '../../shared/api/findings.ts';
+import { isAboutNode, isAboutService } from '../../shared/api/findings_reading.ts';
 import type { Service, SwarmNode, Task } from '../client/types.ts';
 import { ago } from '../../shared/formats/units.ts';
 import { familiarImage } from '../image/reference.ts';
 import { isStopped } from '../stack/model.ts';
-import { serviceFault } from './service_fault.ts';
+import { faultText } from './findings.ts';
 
-/** A node's memory or disk is a fault from this share on. */
-const NEARLY_FULL = 0.9;
+/** A task stays in the list for so long after it has failed, ms. */
+const RECENT_MS = 60_000;
 const ENDED: readonly string[] = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
 
 export interface Snapshot {
@@ -18,6 +20,7 @@ export interface Snapshot {
   readonly tasks: readonly Task[];
   readonly figures: ClusterFigures;
   readonly domains: DomainList;
+  readonly findings: readonly FindingJson[];
 }
 
 interface Common {
@@ -26,7 +29,7 @@ interface Common {
   /** In use; null while nothing was measured. */
   readonly NanoCPUs: number | null;
   readonly MemoryBytes: number | null;
-  /** Empty when all is well. */
+  /** Of a node or service: its worst finding. Of a task: its error. Empty without one. */
   readonly Fault: string;
 }
 
@@ -71,7 +74,7 @@ export interface Rows {
   readonly Tasks: readonly TaskRow[];
 }
 
-export function rowsOf({ nodes, services, tasks, figures, domains }: Snapshot, now: number): Rows {
+export function rowsOf({ nodes, services, tasks, figures, domains, findings }: Snapshot, now: number): Rows {
   const nodeUse = new Map(figures.Nodes.map((use) => [use.ID, use]));
   const taskUse = new Map(figures.Tasks.map((use) => [use.ID, use]));
   const names = new Map([
@@ -82,47 +85,20 @@ export function rowsOf({ nodes, services, tasks, figures, domains }: Snapshot, n
     .filter((task) => !['shutdown', 'remove'].includes(task.DesiredState) || hasJustFailed(task, now))
     .map((task) => taskRow(task, names, taskUse.get(task.ID), now));
   const ofService = grouped(Tasks, ({ ServiceID }) => ServiceID);
-  const histories = grouped(tasks, ({ ServiceID }) => ServiceID);
-  const active = new Set(
-    nodes
-      .filter(({ Status, Spec }) => Status.State === 'ready' && Spec.Availability === 'active')
-      .map(({ ID }) => ID),
-  );
   const onNode = grouped(tasks.filter(holdsResources), ({ NodeID = '' }) => NodeID);
-  const ofDomains = domainFaults(domains);
-  const withDomains = <T extends Row>(row: T): T => ({
-    ...row,
-    Fault: row.Fault || (ofDomains.get(row.ID) ?? ''),
-  });
+  const nodeFault = (node: SwarmNode) =>
+    faultText(findings.filter((finding) => isAboutNode(finding, { ID: node.ID, Name: nameOf(node) })));
+  const serviceFault = ({ ID, Spec: { Name } }: Service) =>
+    faultText(findings.filter((finding) => isAboutService(finding, { ID, Name }, domains.Domains)));
   return {
-    Nodes: nodes
-      .map((node) => nodeRow(node, onNode.get(node.ID) ?? [], nodeUse.get(node.ID)))
-      .map(withDomains),
-    Services: services
-      .map((service) =>
-        serviceRow(
-          service,
-          ofService.get(service.ID) ?? [],
-          serviceFault(service, histories.get(service.ID) ?? [], active, now),
-        ),
-      )
-      .map(withDomains),
+    Nodes: nodes.map((node) =>
+      nodeRow(node, onNode.get(node.ID) ?? [], nodeUse.get(node.ID), nodeFault(node)),
+    ),
+    Services: services.map((service) =>
+      serviceRow(service, ofService.get(service.ID) ?? [], serviceFault(service)),
+    ),
     Tasks,
   };
-}
-
-/** The first one of each node and service, by id. */
-function domainFaults({ Domains, Faults }: DomainList): ReadonlyMap<string, string> {
-  const services = new Map(Domains.map(({ Name, ServiceID }) => [Name, ServiceID]));
-  return new Map(
-    Faults.toReversed().flatMap<readonly [string, string]>(({ Domains: names, Nodes, Problem, Command }) =>
-      Nodes.length > 0
-        ? Nodes.map(({ ID }) => [ID, `${Problem} Run there: ${Command}`] as const)
-        : (names.length > 0 ? names : [...services.keys()]).map(
-            (name) => [services.get(name) ?? '', `${name}: ${Problem} Run: ${Command}`] as const,
-          ),
-    ),
-  );
 }
 
 function nameOf({ ID, Description }: SwarmNode): string {
@@ -191,7 +167,12 @@ function serviceRow(
   };
 }
 
-function nodeRow(node: SwarmNode, held: readonly Task[], measured: NodeUse | undefined): NodeRow {
+function nodeRow(
+  node: SwarmNode,
+  held: readonly Task[],
+  measured: NodeUse | undefined,
+  fault: string,
+): NodeRow {
   // The last reports of a lost node stay in the store, but say nothing about now.
   const [tasks, use] = node.Status.State === 'down' ? [[], undefined] : [held, measured];
   return {
@@ -208,7 +189,7 @@ function nodeRow(node: SwarmNode, held: readonly Task[], measured: NodeUse | und
     ReservedNanoCPUs: sum(tasks, ({ Spec }) => Spec.Resources?.Reservations?.NanoCPUs),
     ReservedMemoryBytes: sum(tasks, ({ Spec }) => Spec.Resources?.Reservations?.MemoryBytes),
     DiskShare: use?.TotalDiskBytes ? use.DiskBytes / use.TotalDiskBytes : null,
-    Fault: faultOf(node, use),
+    Fault: fault,
   };
 }
 
@@ -223,23 +204,6 @@ function stateOf({ Status, Spec, ManagerStatus, DrainDeadline }: SwarmNode): str
     return Spec.Availability === 'drain' ? 'drained' : 'paused';
   }
   return ManagerStatus?.Leader ? 'leader' : Spec.Role;
-}
-
-function faultOf({ Status, Spec, ManagerStatus }: SwarmNode, use: NodeUse | undefined): string {
-  const { State: state = 'unknown', Message } = Status;
-  const isUnreachable = ManagerStatus?.Reachability === 'unreachable';
-  if (isNodeFaulty({ state, availability: Spec.Availability, isUnreachable })) {
-    return state === 'ready'
-      ? 'the leader cannot reach this manager'
-      : [state, Message].filter(Boolean).join(': ');
-  }
-  return [
-    use?.NetworkProblem,
-    use && use.DiskBytes > use.TotalDiskBytes * NEARLY_FULL && 'the disk is nearly full',
-    use && use.MemoryBytes > use.TotalMemoryBytes * NEARLY_FULL && 'the memory is nearly full',
-  ]
-    .filter(Boolean)
-    .join(', ');
 }
 
 function sum<T>(items: readonly T[], amount: (item: T) => number | null | undefined): number {

@@ -1,5 +1,7 @@
-// Lays out one picture of `skein top`: a title, the lists, a message and the keys. Pure.
+// Lays out one picture of `skein top`: a title, the findings, the lists, a message and the keys. Pure.
+import { type FindingsReading, isFault, verdictOf } from '../../shared/api/findings_reading.ts';
 import { wrapped } from '../format/cells.ts';
+import { findingLines, unknownText } from './findings.ts';
 import type { Reading } from './read.ts';
 import type { Row, Rows } from './rows.ts';
 import { tableLines } from './table.ts';
@@ -19,6 +21,8 @@ const LEAST: Size = { columns: 40, rows: 10 };
 const MESSAGE_LINES = 2;
 /** A longer message may take this part of the screen, because its end often says what to type. */
 const MESSAGE_SHARE = 0.2;
+/** The findings may take this part of the screen. */
+const FINDINGS_SHARE = 0.25;
 /** A list has a header above it, and below it a line that counts its rows if some are hidden. */
 const LIST_FRAME_LINES = 2;
 
@@ -29,7 +33,7 @@ const KEYS = {
   none: 'Esc back  / filter  f faults',
 };
 
-export function screenOf({ rows, problem }: Reading, view: View, size: Size): readonly Line[] {
+export function screenOf({ rows, findings, problem }: Reading, view: View, size: Size): readonly Line[] {
   if (size.columns < LEAST.columns || size.rows < LEAST.rows) {
     const text = `skein top needs ${LEAST.columns} columns and ${LEAST.rows} lines. q quits.`;
     return wrapped(text, size.columns).map((text) => ({ text }));
@@ -40,17 +44,38 @@ export function screenOf({ rows, problem }: Reading, view: View, size: Size): re
   const message = promptOf(view) ?? view.notice ?? (problem || fault);
   const said = wrapped(message, size.columns).map((text) => ({ text }));
   const messageLines = Math.max(MESSAGE_LINES, Math.min(said.length, Math.floor(size.rows * MESSAGE_SHARE)));
-  const room = size.rows - messageLines - 2;
+  const free = size.rows - messageLines - 2;
+  // Each list keeps its frame and one row.
+  const spare = free - lists.length * (LIST_FRAME_LINES + 1);
+  const found = findingsBlock(findings, Math.min(spare, Math.floor(size.rows * FINDINGS_SHARE)));
+  const room = free - found.length;
   const heights = share(lists, room - lists.length * LIST_FRAME_LINES);
   const body = lists.flatMap((list, index) => listLines(list, heights[index] ?? 1, size.columns, selected));
   const keys =
     view.prompt === undefined ? `? help  q quit  ${KEYS[selected?.Kind ?? 'none']}` : 'Esc cancels';
   return [
-    { text: titleOf(rows, view), style: 'heading' },
+    { text: titleOf(rows, findings, view), style: 'heading' },
+    ...found,
     ...filled(body, room),
     ...filled(said, messageLines),
     { text: keys, style: 'heading' },
   ];
+}
+
+/** At most `height` lines, worst first. */
+function findingsBlock(findings: FindingsReading, height: number): readonly Line[] {
+  const faults = findings.Findings.filter(isFault).length;
+  const lines = findingLines(findings).map(
+    (text, at): Line => ({ text, style: at < faults ? 'fault' : undefined }),
+  );
+  if (findings.Unknown !== '') {
+    lines.unshift({ text: ` !${unknownText(findings)}`, style: 'fault' });
+  }
+  if (lines.length <= height || height < 2) {
+    return lines.slice(0, Math.max(0, height));
+  }
+  const shown = lines.slice(0, height - 1);
+  return [...shown, { text: `  and ${lines.length - shown.length} more: skein doctor has all` }];
 }
 
 /** Exactly `count` lines. */
@@ -88,12 +113,15 @@ function listLines(
   ];
 }
 
-function titleOf({ Nodes, Services }: Rows, { opened, order, faultsOnly, filter }: View): string {
+function titleOf(
+  { Nodes, Services }: Rows,
+  findings: FindingsReading,
+  { opened, order, faultsOnly, filter }: View,
+): string {
   const count = (number: number, noun: string) => `${number} ${noun}${number === 1 ? '' : 's'}`;
-  const faults = [...Nodes, ...Services].filter(({ Fault }) => Fault !== '').length;
   const subject =
     opened === undefined
-      ? `${count(Nodes.length, 'node')}, ${count(Services.length, 'service')}, ${count(faults, 'fault')}`
+      ? `${count(Nodes.length, 'node')}, ${count(Services.length, 'service')}, ${verdictOf(findings)}`
       : `tasks of ${opened.row.Kind} ${opened.row.Name}`;
   return [`skein top: ${subject}`, `by ${order}`, faultsOnly && 'faults only', filter && `/${filter}`]
     .filter(Boolean)

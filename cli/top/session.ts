@@ -1,5 +1,6 @@
 // The shell of `skein top`: reads the cluster again and again, passes keys to the pure parts, and runs the commands that
 // they ask for.
+import type { FindingsReader } from '../client/findings_reader.ts';
 import { PollPace } from '../client/poll_pace.ts';
 import type { Context, Output } from '../context.ts';
 import { messageOf } from '../errors.ts';
@@ -23,6 +24,7 @@ const MAX_NOTICE_LENGTH = 500;
 
 export class Session {
   private readonly context: Context;
+  private readonly reader: FindingsReader;
   private readonly terminal: Terminal;
   private readonly ended = new AbortController();
   private rest = new AbortController();
@@ -33,8 +35,12 @@ export class Session {
   private isDrawDue = false;
   private failure: unknown;
 
-  constructor(context: Context, first: { readonly reading: Reading; readonly view: View }) {
+  constructor(
+    context: Context,
+    first: { readonly reader: FindingsReader; readonly reading: Reading; readonly view: View },
+  ) {
     this.context = context;
+    this.reader = first.reader;
     this.reading = first.reading;
     this.view = first.view;
     this.terminal = new Terminal(context, (key) => this.watch(this.onKey(key)));
@@ -88,7 +94,8 @@ export class Session {
   private async read(): Promise<boolean> {
     const answered = new AbortController();
     const markOld = (reason: string): void => {
-      this.reading = { ...this.reading, problem: `This picture is old: ${reason}` };
+      const findings = { ...this.reading.findings, Unknown: 'The list is old.' };
+      this.reading = { ...this.reading, findings, problem: `This picture is old: ${reason}` };
       this.view = { ...this.view, notice: undefined };
       this.draw();
     };
@@ -98,7 +105,7 @@ export class Session {
         .then(() => (answered.signal.aborted ? undefined : markOld('waiting for the managers'))),
     );
     try {
-      this.reading = await readCluster(this.context, this.ended.signal);
+      this.reading = await readCluster(this.context, this.reader, this.ended.signal);
       return true;
     } catch (error) {
       markOld(messageOf(error));

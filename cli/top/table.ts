@@ -37,8 +37,19 @@ export function tableLines({ kind, rows }: List, width: number, selected?: Row):
   return table.map((cells, index) => {
     const row = rows[index - 1];
     const marks = `${row !== undefined && row === selected ? '>' : ' '}${row?.Fault ? '!' : ' '}`;
-    return (marks + cells.map((cell, column) => fitted(cell, widths[column] ?? 0)).join('  ')).trimEnd();
+    return (
+      marks +
+      cells.map((cell, column) => (column === 0 ? fittedName : fitted)(cell, widths[column] ?? 0)).join('  ')
+    ).trimEnd();
   });
+}
+
+/** A long name loses its middle, because the services of one stack differ only in their ends. */
+function fittedName(name: string, width: number): string {
+  const end = [...name].slice(-Math.floor(width / 2)).join('');
+  return cellsOf(name) <= width
+    ? fitted(name, width)
+    : fitted(fitted(name, width - cellsOf(end)) + end, width);
 }
 
 function columnsOf(row: Row, barCells: number): readonly string[] {

@@ -3,7 +3,9 @@ import { stripVTControlCharacters } from 'node:util';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { NO_DOMAINS } from '../../shared/api/domain_list.ts';
+import type { FindingJson } from '../../shared/api/findings.ts';
 import { Client } from '../client/client.ts';
+import { DOCTOR_PACE_MS, FindingsReader } from '../client/findings_reader.ts';
 import { run } from '../run.ts';
 import { FakeDaemon, NOW, skein } from '../test/fake_daemon.ts';
 import { node, service, task } from '../test/objects.ts';
@@ -21,7 +23,28 @@ const reserving = { ...web.Spec.TaskTemplate, Resources: { Reservations: { NanoC
 const replica = task(web, 1, 'running', { Spec: reserving });
 const use = { NanoCPUs: 5e8, MemoryBytes: GIB };
 const totals = { TotalNanoCPUs: 2e9, TotalMemoryBytes: 2 * GIB, TotalDiskBytes: 10 };
+const ABSENT: FindingJson = {
+  Severity: 'critical',
+  Check: 'nodes',
+  Kind: 'node-absent',
+  Title: 'node h2 does not answer',
+  Subject: { Kind: 'node', Name: node('h2').ID },
+  Node: 'h2',
+  Problem: 'The node is down.',
+  Command: 'systemctl start skeind',
+};
+const WAITING: FindingJson = {
+  Severity: 'warning',
+  Check: 'services',
+  Kind: 'service-fault',
+  Title: 'service db has a fault',
+  Subject: { Kind: 'service', Name: 'db' },
+  Node: '',
+  Problem: 'no \u001b[2Jnode.',
+  Command: 'skein service ps db',
+};
 const snapshot = {
+  findings: [ABSENT, WAITING],
   nodes: [h1, { ...node('h2'), Status: { State: 'down' } }],
   services: [web, db],
   tasks: [
@@ -56,6 +79,7 @@ beforeEach(async () => {
     'GET /services/web': { json: web },
     [`POST /services/${web.ID}/update`]: {},
     'GET /tasks': { json: snapshot.tasks },
+    'GET /skein/findings': { json: { Scope: 'cluster', Findings: snapshot.findings } },
     'GET /skein/figures': { json: snapshot.figures },
     'GET /containers/web/top': { json: { Titles: ['PID'], Processes: [['7']] } },
   };
@@ -74,10 +98,75 @@ it('prints use, reservations and faults in 80 columns', async () => {
      !h2    down        0  [             ]     -/0%  [             ]     -/0%     -
 
       SERVICE  REPLICAS     CPU    MEMORY  NOTE
-     !db       2/3            -         -  no  [2Jnode
+     !db       2/3            -         -  no  [2Jnode. Run: skein service ps db
       web      2/2        50.0%      1GiB  web:1
+
+     !critical: node h2 does not answer. Run on h2: systemctl start skeind
+     !warning: service db has a fault. Run: skein service ps db
     "
   `);
+});
+
+const SIZE = { columns: 80, rows: 12 };
+
+it('marks no row by itself', () => {
+  const { Nodes, Services } = rowsOf({ ...snapshot, findings: [{ ...WAITING, Severity: 'note' }] }, NOW);
+  expect([...Nodes, ...Services].filter(({ Fault }) => Fault !== '')).toEqual([]);
+});
+
+it('opens with the worst findings, and counts the others', () => {
+  const findings = { Findings: [ABSENT, WAITING, WAITING, WAITING], Unknown: '' };
+  const lines = screenOf({ rows, findings, problem: '' }, typed('').view, SIZE).map(({ text }) => text);
+  expect(lines.slice(0, 3)).toEqual([
+    'skein top: 2 nodes, 2 services, 4 faults | by name',
+    ' !critical: node h2 does not answer. Run on h2: systemctl start skeind',
+    '  and 3 more: skein doctor has all',
+  ]);
+});
+
+it.each([403, 503])('says that faults are not known after the status %i', async (status) => {
+  daemon.answers = { ...daemon.answers, 'GET /skein/findings': { status, json: { message: 'not now' } } };
+  const { code, stdout, stderr } = await skein(['top', '--format', 'json'], { host: daemon.host });
+  expect({ code, stderr }).toEqual({
+    code: 0,
+    stderr: expect.stringMatching(/^Faults are not known.*not now/),
+  });
+  const { Findings, FindingsUnknown: Unknown } = JSON.parse(stdout);
+  const [title] = screenOf({ rows, findings: { Findings, Unknown }, problem: '' }, typed('').view, SIZE);
+  expect(title?.text).toContain('faults not known');
+});
+
+it.each([404, 501])('asks the doctor of an earlier release once a minute: status %i', async (status) => {
+  const { Kind: _kind, Title: _title, Subject: _subject, ...earlier } = ABSENT;
+  daemon.answers = {
+    'GET /skein/findings': { status, json: { message: 'no such call' } },
+    'POST /skein/doctor': { json: { Scope: 'cluster', Findings: [earlier] } },
+  };
+  let now = NOW;
+  const api = new Client({ kind: 'unix', path: daemon.socket, address: daemon.host });
+  const reader = new FindingsReader({ api, now: () => now });
+  const examinations = () => daemon.asked.filter(({ path }) => path === '/skein/doctor').length;
+  await reader.read();
+  now += DOCTOR_PACE_MS - 1;
+  expect(await reader.read()).toMatchObject({
+    Findings: [{ Title: 'nodes on h2', Subject: { Kind: 'node', Name: 'h2' } }],
+    Unknown: '',
+  });
+  expect(examinations()).toBe(1);
+
+  daemon.answers = { ...daemon.answers, 'POST /skein/doctor': { status: 403, json: { message: 'refused' } } };
+  now += 1;
+  await expect.poll(async () => (await reader.read()).Unknown).toContain('refused');
+  expect(examinations()).toBe(2);
+});
+
+it('keeps the ends of long names', () => {
+  const named = rows.Services.map((row) => ({
+    ...row,
+    Name: `shop-fix-the-cart-0123456789abcdef_${row.Name}`,
+  }));
+  const names = tableLines({ kind: 'service', rows: named }, 60).map((line) => line.slice(2).split(' ')[0]);
+  expect(names).toEqual(['SERVICE', 'shop-fix-th~89abcdef_web', 'shop-fix-th~789abcdef_db']);
 });
 
 it('shortens the bars for a long state', () => {
@@ -117,7 +206,11 @@ it('fills the screen and shows the cursor after any keys, at any size', () => {
   });
   fc.assert(
     fc.property(input, sizes, (keys, size) => {
-      const lines = screenOf({ rows, problem: '' }, typed(keys).view, size);
+      const lines = screenOf(
+        { rows, findings: { Findings: snapshot.findings, Unknown: 'old' }, problem: '' },
+        typed(keys).view,
+        size,
+      );
       expect(lines).toHaveLength(size.rows);
       expect(lines.some(({ text }) => text.startsWith('>') || text.includes('(none)'))).toBe(true);
     }),
