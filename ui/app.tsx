@@ -1,12 +1,15 @@
 // The frame of a signed-in page: navigation, the state of the connection, and the page that the address names.
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { OwnAccessJson } from '../shared/api/access.ts';
+import type { FindingsReading } from '../shared/api/findings_reading.ts';
 import { ClockLead } from './live/clock.ts';
+import { useFindings } from './live/findings.ts';
 import { href, useRoute } from './live/route.ts';
 import { call } from './live/server.ts';
-import { useLiveCluster, useLiveFigures, World } from './live/world.ts';
-import { byName, type Cluster } from './model/cluster.ts';
+import { NOT_YET_READ, useLiveCluster, useLiveFigures, World } from './live/world.ts';
+import { byName, type Cluster, NO_CLUSTER } from './model/cluster.ts';
+import { faultsById } from './model/findings.ts';
 import { rightsOf } from './model/rights.ts';
 import { DomainsPage } from './pages/domains.tsx';
 import { LogsPage } from './pages/logs.tsx';
@@ -42,6 +45,9 @@ export function App({ isReadOnly, command, access, checkSession }: AppProps) {
   const route = useRoute();
   const { cluster, trouble, clockLead } = useLiveCluster(checkSession);
   const figures = useLiveFigures();
+  const answer = useFindings();
+  const reading = answer ?? NOT_YET_READ;
+  const faults = useFaults(reading, cluster ?? NO_CLUSTER);
   return (
     <>
       <header class="top">
@@ -90,14 +96,30 @@ export function App({ isReadOnly, command, access, checkSession }: AppProps) {
             majority of the managers.
           </p>
         )}
+        {!trouble && answer?.Unknown && (
+          <p role="alert" class="notice warn">
+            <b>Faults are not known.</b> {answer.Unknown}
+          </p>
+        )}
         {cluster && (
-          <World.Provider value={{ cluster, figures, rights: rightsOf(access, isReadOnly), command }}>
+          <World.Provider
+            value={{ cluster, figures, reading, faults, rights: rightsOf(access, isReadOnly), command }}
+          >
             <ClockLead.Provider value={clockLead}>{pageOf(route, cluster) ?? <Missing />}</ClockLead.Provider>
           </World.Provider>
         )}
       </Main>
     </>
   );
+}
+
+/** Keeps its identity while the same nodes and services have the same severity, because the map draws its boxes anew with it. */
+function useFaults(reading: FindingsReading, { nodes, services, domains }: Cluster) {
+  const faults = useMemo(
+    () => faultsById(reading, { nodes, services, domains }),
+    [reading, nodes, services, domains],
+  );
+  return useMemo(() => faults, [JSON.stringify([...faults])]);
 }
 
 /** A new page takes the focus, so that screen readers and the keyboard begin at its top. */

@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { ApiError, type Client, readBytes } from '../client/client.ts';
+import { FindingsReader } from '../client/findings_reader.ts';
 import { readHistory } from '../stack/releases.ts';
 import { perform, readAction } from './actions.ts';
 import type { Asset } from './assets.ts';
@@ -78,6 +79,8 @@ export class PageServer {
   });
   /** Each open websocket with the key of its session. */
   private readonly sockets = new Map<WebSocket, string>();
+  /** The tabs of one user share a reader, so that more tabs do not ask the doctor more often. */
+  private readonly readers = new WeakMap<Client, FindingsReader>();
   private pings: NodeJS.Timeout | undefined;
 
   constructor(dependencies: PageServerDependencies, options: PageServerOptions) {
@@ -176,6 +179,8 @@ export class PageServer {
         sessions.signOut(key);
         this.tendSockets();
         return {};
+      case 'GET api/findings':
+        return this.readerOf(api).read();
       case 'GET api/explain':
         return api.get(`/skein/tasks/${checkedId(query.get('task'))}/explain`);
       case 'GET api/history':
@@ -213,6 +218,12 @@ export class PageServer {
       default:
         throw new Refusal(404, 'page not found');
     }
+  }
+
+  private readerOf(api: Client): FindingsReader {
+    const reader = this.readers.get(api) ?? new FindingsReader({ api, now: () => Date.now() });
+    this.readers.set(api, reader);
+    return reader;
   }
 
   /** @returns the key of the session */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import axe from 'axe-core';
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { FindingList } from '../../shared/api/findings.ts';
 import type { HistoryRange } from '../../shared/api/history.ts';
 import { selfSigned } from '../support/self_signed.ts';
 import { useBrowser } from './support/browser.ts';
@@ -79,12 +80,28 @@ beforeAll(async () => {
 });
 
 describe('the web page', () => {
+  test("opens with the doctor's finding and its command", async () => {
+    const entry = page
+      .getByRole('region', { name: 'Findings' })
+      .getByRole('listitem')
+      .filter({ hasText: 'picky' })
+      .first();
+    await entry.waitFor();
+    const { Findings }: FindingList = JSON.parse((await skein('doctor --format json')).stdout);
+    const { Title, Command } =
+      Findings.find(({ Subject }) => Subject.Name === 'picky') ?? expect.fail('no finding');
+    await entry.getByText(Title, { exact: true }).waitFor();
+    await entry.getByText(Command, { exact: true }).waitFor();
+  });
+
   test('filters the map by keyboard, and says node by node why a task waits', async () => {
     await page.keyboard.type('/picky');
     await expect.poll(() => page.locator('.box').count()).toBe(1);
     await page.locator('.box').press('Enter');
     await see('none of the 3 nodes');
-    expect(await page.getByRole('listitem').filter({ hasText: 'node.labels.disk==ssd' }).count()).toBe(3);
+    expect(await page.locator('.explanation li').filter({ hasText: 'node.labels.disk==ssd' }).count()).toBe(
+      3,
+    );
   });
 
   test('scales a service, and copies the command line', async () => {
@@ -192,9 +209,11 @@ describe('the web page', () => {
 
   test('shows why an update stopped, and rolls it back', async () => {
     await visit('Services', 'web');
-    await skein('service update -d --no-resolve-image web --args', 'sh -c "exit 37"');
+    await skein('service update -d --no-resolve-image web --args', 'sh -c "echo no such table; exit 37"');
     await page.getByRole('region', { name: 'Update' }).getByText('non-zero exit (37)').waitFor();
     await page.getByRole('cell', { name: '37', exact: true }).first().waitFor();
+    await page.locator('.log').getByText('no such table').waitFor();
+    expect(await page.locator('.log p').count()).toBe(1);
     await act('Roll back', 'skein service rollback web');
     await see('completed its rollback');
     await see('3 of 3 running');
@@ -359,6 +378,11 @@ describe('the web page', () => {
         const words = await guest.getByText(/^(Logs|Scale|Drain)$/).allTextContents();
         offered[name].push(words.join(' '));
       }
+      if (name === 'ci') {
+        await guest.goto(`${url}#/stack-logs/shop`);
+        await guest.getByRole('alert').filter({ hasText: 'shop' }).waitFor();
+        expect(await guest.getByText('Waiting for the nodes').count()).toBe(0);
+      }
       await guest.getByRole('button', { name: 'Sign out' }).click();
       await guest.getByLabel('Name').waitFor();
     }
@@ -402,6 +426,7 @@ describe('the web page', () => {
     await lab.kill('h3');
     await lab.start('h2');
     await see('This manager has no leader.');
+    await see('Faults are not known.');
     await see('web was created');
     await click('button', 'Week');
     await page.getByRole('searchbox').fill('web:0');

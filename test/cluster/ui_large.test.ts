@@ -46,7 +46,7 @@ async function largeStore(): Promise<Store> {
   return store;
 }
 
-/** Serves the overview and the user's role, and leaves other calls open. It counts requests and lines. */
+/** Serves the overview, the user's role and no findings, and leaves other calls open. It counts lines, and requests besides those for findings. */
 async function serveOverview(store: Store) {
   const overview = new Overview({
     store,
@@ -56,6 +56,10 @@ async function serveOverview(store: Store) {
   });
   let traffic = 0;
   const server = createServer(async (request, response) => {
+    if (request.url === '/skein/findings') {
+      response.end(JSON.stringify({ Scope: 'cluster', ExaminedNodes: NODES, Findings: [] }));
+      return;
+    }
     traffic += 1;
     const closing = new AbortController();
     response.once('close', () => closing.abort());
@@ -81,7 +85,7 @@ test('the page with its terminal is small', async () => {
   expect(size).toBeLessThan(SIZE_LIMIT_BYTES);
 });
 
-test('a large map is drawn, follows changes, and asks nothing while idle', async () => {
+test('a large map is drawn, follows changes, and asks only for findings while idle', async () => {
   const store = await largeStore();
   const daemon = await serveOverview(store);
   const page = await browser.newPage();

@@ -21,8 +21,3 @@ export function useNow(everyMs: number): number {
   useEffect(() => after(everyMs, () => setTicks(ticks + 1)), [everyMs, ticks]);
   return Date.now() + useContext(ClockLead).current;
 }
-
-/** The time by which services are judged. A fault may pass without any news from the cluster. */
-export function useFaultTime(): number {
-  return useNow(5_000);
-}

@@ -6,15 +6,15 @@ import { after } from './clock.ts';
 import { follow } from './server.ts';
 
 const GATHER_MS = 150;
-const MAX_TAIL_LINES = 500;
 
-/** @param query names the service or stack, the range and the pattern */
-export function useLogs(query: string, tasks: number) {
+/**
+ * @param query names the service or stack, the range and the pattern
+ * @param tail how many earlier lines of each task the daemon sends
+ */
+export function useLogs(query: string, tail: number) {
   const [isCaughtUp, setCaughtUp] = useState(false);
   const [lines, setLines] = useState<readonly NumberedLine[]>([]);
   const [trouble, setTrouble] = useState('');
-  // The daemon sends the tail of each task.
-  const [tail] = useState(Math.min(MAX_TAIL_LINES, Math.ceil(MAX_LOG_LINES / tasks)));
   const path = `logs?tail=${tail}&${query}`;
   useEffect(() => {
     let serial = 0;
@@ -55,5 +55,5 @@ export function useLogs(query: string, tasks: number) {
       cancel?.();
     };
   }, [path]);
-  return { lines, trouble, tail, isCaughtUp };
+  return { lines, trouble, isCaughtUp };
 }

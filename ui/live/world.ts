@@ -1,10 +1,12 @@
-// What every page reads: the cluster, its figures and the session. Streams keep them current, and nothing polls.
+// What every page reads: the cluster, its figures, its findings and the session.
 import { createContext } from 'preact';
 import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ClusterFigures, NodeUse, TaskUse } from '../../shared/api/figures.ts';
+import type { FindingsReading } from '../../shared/api/findings_reading.ts';
 import type { OverviewLine } from '../../shared/api/overview.ts';
 import { applyLine, type Cluster, groupBy, NO_CLUSTER } from '../model/cluster.ts';
 import { NO_RIGHTS } from '../model/rights.ts';
+import type { Health } from '../model/states.ts';
 import { leadOf } from './clock.ts';
 import { call, follow } from './server.ts';
 
@@ -16,9 +18,14 @@ export interface Figures {
 
 const NO_FIGURES: Figures = { nodes: new Map(), tasks: new Map(), services: new Map() };
 
+export const NOT_YET_READ: FindingsReading = { Findings: [], Unknown: 'The leader has not answered yet.' };
+
 export const World = createContext({
   cluster: NO_CLUSTER,
   figures: NO_FIGURES,
+  reading: NOT_YET_READ,
+  /** The worst fault of each node and service that has one, by id. */
+  faults: new Map() as ReadonlyMap<string, Health>,
   rights: NO_RIGHTS,
   command: 'skein',
 });
@@ -36,7 +43,7 @@ export function useLiveCluster(onBreak: () => void) {
     return follow<OverviewLine>('overview', {
       onMessage(line, isFirst) {
         clockLead.current = leadOf(line.Time);
-        built = applyLine(isFirst ? { ...NO_CLUSTER, looks: built.looks } : built, line);
+        built = applyLine(isFirst ? { ...NO_CLUSTER, names: built.names } : built, line);
         isWhole = !line.More || (isWhole && !isFirst);
         if (isWhole) {
           setCluster(built);
@@ -52,11 +59,16 @@ export function useLiveCluster(onBreak: () => void) {
   return { cluster, trouble, clockLead };
 }
 
+export function useHidden(): boolean {
+  const [isHidden, setHidden] = useState(document.hidden);
+  useWindowEvent('visibilitychange', () => setHidden(document.hidden));
+  return isHidden;
+}
+
 /** A hidden tab reads no figures, so the nodes stop sending them. */
 export function useLiveFigures(): Figures {
   const [figures, setFigures] = useState(NO_FIGURES);
-  const [isHidden, setHidden] = useState(document.hidden);
-  useWindowEvent('visibilitychange', () => setHidden(document.hidden));
+  const isHidden = useHidden();
   useEffect(() => {
     if (isHidden) {
       return undefined;

@@ -14,12 +14,6 @@ import {
 
 type ById<T> = ReadonlyMap<string, T>;
 
-/** What never changes about a service. */
-export interface Look {
-  readonly name: string;
-  readonly hue: number;
-}
-
 export interface Cluster {
   readonly hasLeader: boolean;
   readonly nodes: ById<NodeSummary>;
@@ -30,7 +24,8 @@ export interface Cluster {
   /** Tasks without a node are under the empty id. */
   readonly tasksByNode: ById<readonly TaskSummary[]>;
   readonly tasksByService: ById<readonly TaskSummary[]>;
-  readonly looks: ById<Look>;
+  /** Of services. */
+  readonly names: ById<string>;
   /** Newest first. */
   readonly moments: readonly Moment[];
 }
@@ -45,12 +40,9 @@ export const NO_CLUSTER: Cluster = {
   tasks: NONE,
   tasksByNode: NONE,
   tasksByService: NONE,
-  looks: NONE,
+  names: NONE,
   moments: [],
 };
-
-/** Angles in OKLCH. Red is left to faults. */
-const HUES = [255, 155, 305, 75, 200, 125, 330, 280, 98, 225];
 
 export function applyLine(before: Cluster, line: OverviewLine): Cluster {
   const { Removed, Tasks } = line;
@@ -67,7 +59,7 @@ export function applyLine(before: Cluster, line: OverviewLine): Cluster {
     tasks: patched(before.tasks, Tasks, Removed),
     tasksByNode: regrouped(before.tasksByNode, 'NodeID', replaced, Tasks),
     tasksByService: regrouped(before.tasksByService, 'ServiceID', replaced, Tasks),
-    looks: looksOf(services, before.looks),
+    names: namesOf(services, before.names),
     moments: withMoments(before.moments, line.Moments),
   };
 }
@@ -113,19 +105,10 @@ function regrouped(
   return after;
 }
 
-/** A service keeps its colour. A new one gets a free colour, as long as there is one. */
-function looksOf(services: ById<ServiceSummary>, before: ById<Look>): ById<Look> {
-  const fresh = [...services.values()].filter(({ ID }) => !before.has(ID));
-  if (fresh.length === 0) {
-    return before;
-  }
-  const looks = new Map([...before].filter(([id]) => services.has(id)));
-  const taken = new Set([...looks.values()].map(({ hue }) => hue));
-  const free = HUES.filter((hue) => !taken.has(hue));
-  for (const { ID, Name } of byName(fresh)) {
-    looks.set(ID, { name: Name, hue: free.shift() ?? HUES[looks.size % HUES.length] ?? 0 });
-  }
-  return looks;
+/** The same map until a service is new, so that a change of one service does not draw all boxes again. */
+function namesOf(services: ById<ServiceSummary>, before: ById<string>): ById<string> {
+  const hasAll = [...services.keys()].every((id) => before.has(id));
+  return hasAll ? before : new Map([...services].map(([id, { Name }]) => [id, Name]));
 }
 
 function withMoments(before: readonly Moment[], added: readonly Moment[]): readonly Moment[] {
@@ -151,22 +134,30 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Readon
   return groups;
 }
 
+/** The first item of each key, and how many items have that key. */
+export function folded<T>(
+  items: readonly T[],
+  keyOf: (item: T) => unknown,
+): readonly (T & { readonly Count: number })[] {
+  return [...groupBy(items, keyOf).values()].map((group) => ({ ...(group[0] as T), Count: group.length }));
+}
+
 export function sum<T>(items: Iterable<T>, amountOf: (item: T) => number | undefined): number {
   return [...items].reduce((total, item) => total + (amountOf(item) ?? 0), 0);
 }
 
 export function taskName(
-  looks: ById<Look>,
+  names: ById<string>,
   { ServiceID, Slot }: Pick<TaskSummary, 'ServiceID' | 'Slot'>,
 ): string {
-  const name = looks.get(ServiceID)?.name ?? 'removed service';
+  const name = names.get(ServiceID) ?? 'removed service';
   return Slot === 0 ? name : `${name}.${Slot}`;
 }
 
-export function inOrder(looks: ById<Look>, tasks: readonly TaskSummary[]): readonly TaskSummary[] {
+export function inOrder(names: ById<string>, tasks: readonly TaskSummary[]): readonly TaskSummary[] {
   return tasks.toSorted((a, b) =>
     a.ServiceID === b.ServiceID
       ? a.Slot - b.Slot || naturalOrder(a.ID, b.ID)
-      : naturalOrder(taskName(looks, a), taskName(looks, b)),
+      : naturalOrder(taskName(names, a), taskName(names, b)),
   );
 }

@@ -16,3 +16,17 @@ export function merged(
     .sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
     .slice(-MAX_LOG_LINES);
 }
+
+/**
+ * Each try of a crash loop writes the same, so one try is enough. Without a failed task that wrote, these are the last lines of all.
+ * @param failedIds newest first
+ */
+export function lastWords<T extends LogLine>(
+  lines: readonly T[],
+  failedIds: readonly string[],
+  count: number,
+): readonly T[] {
+  const writers = new Set(lines.map(({ taskId }) => taskId));
+  const chosen = failedIds.find((id) => writers.has(id));
+  return lines.filter(({ taskId }) => chosen === undefined || taskId === chosen).slice(-count);
+}

@@ -1,10 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { OverviewLine, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
+import type { ListedDomain } from '../../shared/api/domain_list.ts';
+import type { FindingJson } from '../../shared/api/findings.ts';
+import type { NodeSummary, OverviewLine, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { applyLine, NO_CLUSTER } from './cluster.ts';
 import { markGroups, pointNear, stretches, topOf } from './curves.ts';
-import { serviceHealth, unreplaced } from './health.ts';
-import { MAX_LOG_LINES, merged } from './log_lines.ts';
+import { domainHealth, entryOf, faultsById, verdictHealth } from './findings.ts';
+import { boxHealth, nodeHealth, serviceHealth, unreplaced } from './states.ts';
+import { lastWords, MAX_LOG_LINES, merged } from './log_lines.ts';
 import { reference } from './words.ts';
 import { rangeFlags } from './log_range.ts';
 
@@ -63,28 +66,131 @@ test('every task is under its node and no other, whatever moves or goes', () => 
   fc.assert(holds, { seed: 1 });
 });
 
-test('a change on one node leaves the other columns and the colours as they are', () => {
+test('a change on one node leaves the other columns and the names as they are', () => {
   const before = applyLine(NO_CLUSTER, { ...LINE, Services: [WEB], Tasks: [TASK] });
   const after = applyLine(before, { ...LINE, Services: [WEB], Tasks: [{ ...TASK, ID: 'u', NodeID: 'b' }] });
   expect(after.tasksByNode.get('a')).toBe(before.tasksByNode.get('a'));
-  expect(after.looks).toBe(before.looks);
+  expect(after.names).toBe(before.names);
 });
 
 test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
   ['running', { Running: 2 }, [{ State: 'failed' }, {}, { Slot: 2 }]],
   ['stopped', { Wanted: 0, Running: 0 }, []],
   ['stopped', { Stopped: true, Mode: 'replicated-job' }, [{ State: 'failed' }]],
-  ['waiting', {}, [{ State: 'pending', Error: 'no suitable node' }]],
-  ['failing', {}, [{ State: 'failed' }, { State: 'ready', DesiredState: 'ready' }]],
-  ['failing', { Wanted: 1, Running: 0 }, [{ State: 'complete' }, { State: 'ready', DesiredState: 'ready' }]],
+  ['failed', { Wanted: 1, Running: 0 }, [{ State: 'failed' }]],
   ['complete', { Wanted: 1, Running: 0, MayEnd: true }, [{ State: 'complete' }]],
   ['starting', {}, [{ State: 'failed' }, {}, { Slot: 2, State: 'preparing' }]],
   ['update stopped', { Running: 2, Update: { State: 'paused', Message: '' } }, []],
   ['working', { Mode: 'global-job' }, [{ DesiredState: 'complete' }]],
   ['complete', { Mode: 'replicated-job' }, [{ State: 'failed' }, { State: 'complete', Since: 1 }]],
-])('a service is called %s', (word, service, tasks) => {
+])('a service without a finding is called %s', (word, service, tasks) => {
   const Tasks = tasks.map((task, at) => ({ ...TASK, ID: `t${at}`, ...task }));
-  expect(serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }, 0).word).toBe(word);
+  expect(
+    serviceHealth(applyLine(NO_CLUSTER, { ...LINE, Tasks }), { ...WEB, ...service }, undefined).word,
+  ).toBe(word);
+});
+
+const NODE: NodeSummary = {
+  ID: 'a',
+  Name: 'h1',
+  Role: 'worker',
+  State: 'ready',
+  Availability: 'active',
+  Address: '',
+  Version: '',
+  Platform: '',
+  Resources: { NanoCPUs: 0, MemoryBytes: 0 },
+  Labels: {},
+};
+const SITE: ListedDomain = {
+  Name: 'shop.test',
+  URL: 'https://shop.test',
+  ServiceID: 's',
+  Service: 'web',
+  Port: 80,
+  Replicas: 0,
+  WantedReplicas: 1,
+  Certificate: null,
+  Order: null,
+};
+
+function finding(Severity: FindingJson['Severity'], Kind: string, Name: string): FindingJson {
+  const Node = Kind === 'node' ? 'h1' : '';
+  return {
+    Severity,
+    Check: '',
+    Kind: '',
+    Title: `${Name} suffers`,
+    Subject: { Kind, Name },
+    Node,
+    Problem: '',
+    Command: 'mend',
+  };
+}
+
+test.each([
+  ['nothing', [], {}],
+  ['a note', [finding('note', 'service', 'web')], {}],
+  ['a stack of the same name', [finding('warning', 'stack', 'web')], {}],
+  ['a node by its name', [finding('critical', 'node', 'h1')], { a: 'bad' }],
+  ['a node by its id', [finding('warning', 'node', 'a')], { a: 'warn' }],
+  [
+    'a domain',
+    [finding('critical', 'domain', 'shop.test'), finding('warning', 'service', 'web')],
+    { s: 'bad' },
+  ],
+])('a finding colours only its subject: %s', (_, Findings, tones) => {
+  const Domains = { Domains: [SITE], Nodes: [], Faults: [] };
+  const cluster = applyLine(NO_CLUSTER, { ...LINE, Nodes: [NODE], Services: [WEB], Domains });
+  const faults = faultsById({ Findings, Unknown: '' }, cluster);
+  expect(Object.fromEntries([...faults].map(([id, { tone }]) => [id, tone]))).toEqual(tones);
+});
+
+test('nothing that has a fault is green, although it runs', () => {
+  const fault = { tone: 'bad', word: 'critical' } as const;
+  expect(nodeHealth(NODE, fault)).toEqual(fault);
+  expect(nodeHealth({ ...NODE, State: 'down' }, fault)).toEqual({ tone: 'bad', word: 'down' });
+  expect(serviceHealth(NO_CLUSTER, { ...WEB, Running: 2 }, fault)).toEqual(fault);
+  expect(boxHealth(TASK, NODE, fault)).toEqual(fault);
+});
+
+test('a domain without a replica is red with a finding, and amber while it starts', () => {
+  const down = { Findings: [finding('critical', 'domain', 'shop.test')], Unknown: '' };
+  expect(domainHealth(down, SITE, undefined)).toEqual({ tone: 'bad', word: '0 of 1' });
+  expect(domainHealth({ Findings: [], Unknown: '' }, SITE, undefined).tone).toBe('busy');
+});
+
+test.each([
+  ['good', 'no faults', [finding('note', 'cluster', '')], ''],
+  ['warn', 'faults not known', [], 'no leader'],
+  ['bad', '2 faults', [finding('critical', 'node', 'h1'), finding('warning', 'data', 'db')], ''],
+])('the map says in the tone %s: %s', (tone, word, Findings, Unknown) => {
+  expect(verdictHealth({ Findings, Unknown })).toEqual({ tone, word });
+});
+
+test("an entry has the leader's title, and says where each command runs", () => {
+  expect(entryOf({ ...finding('critical', 'node', 'h1'), Otherwise: ['give up'] })).toMatchObject({
+    title: 'h1 suffers',
+    route: ['node', 'h1'],
+    advice: [
+      { label: 'Run on h1', command: 'mend', isLocal: true },
+      { label: 'Or run', command: 'give up', isLocal: false },
+    ],
+  });
+});
+
+test('the last words of a crash loop are those of its last try that wrote any', () => {
+  const line = (taskId: string) => ({
+    time: '',
+    serviceId: '',
+    taskId,
+    nodeId: '',
+    isError: false,
+    text: taskId,
+  });
+  const lines = ['first', 'second', 'second', 'sound'].map(line);
+  expect(lastWords(lines, ['silent', 'second', 'first'], 10)).toEqual([line('second'), line('second')]);
+  expect(lastWords(lines, [], 1)).toEqual([line('sound')]);
 });
 
 test('a replica between two tries keeps its last task, while the service lacks replicas', () => {

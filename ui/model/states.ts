@@ -1,14 +1,13 @@
-// Judges nodes, services and tasks: one word and one tone each. Pure.
-import { partOf } from '../../shared/api/domain_list.ts';
-import { lastFailures } from '../../shared/api/last_failures.ts';
-import { isNodeFaulty, type JudgedTask, serviceFaults } from '../../shared/api/faults.ts';
+// The states of nodes, services and tasks: one word and one tone each. Only the leader says which node or service has a
+// fault, so that comes as an argument. Pure.
+import { lastFailures, type TaskFacts } from '../../shared/api/last_failures.ts';
 import type { NodeSummary, ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { type Cluster, groupBy } from './cluster.ts';
 
 export interface Health {
-  readonly tone: 'good' | 'busy' | 'bad' | 'idle';
+  readonly tone: 'good' | 'busy' | 'warn' | 'bad' | 'idle';
   readonly word: string;
-  /** Why it is bad. */
+  /** Why an update has stopped. */
   readonly reason?: string;
 }
 
@@ -35,18 +34,15 @@ export function present(tasks: readonly TaskSummary[] = []): readonly TaskSummar
 /** The last tasks of the replicas that have none now, as between two tries of a crash loop. */
 export function unreplaced(cluster: Cluster, service: ServiceSummary): readonly TaskSummary[] {
   const isShort = !isJob(service) && service.Running < service.Wanted;
-  return lastFailures((isShort && cluster.tasksByService.get(service.ID)) || [], judged);
+  return lastFailures((isShort && cluster.tasksByService.get(service.ID)) || [], factsOf);
 }
 
-function judged(task: TaskSummary): JudgedTask {
+function factsOf(task: TaskSummary): TaskFacts {
   return {
     place: String(task.Slot || task.NodeID),
     state: task.State,
     desiredState: task.DesiredState,
     at: task.Since,
-    error: task.Error ?? '',
-    isBlocked: task.Blocked === true,
-    waitsForData: task.WaitsForData === true,
   };
 }
 
@@ -59,10 +55,17 @@ export function isLost(node: NodeSummary | undefined): boolean {
   return node?.LostSince !== undefined;
 }
 
-export function nodeHealth(node: NodeSummary): Health {
-  const isUnreachable = isLost(node) && node.Role !== 'worker';
-  if (isNodeFaulty({ state: node.State, availability: node.Availability, isUnreachable })) {
-    return { tone: 'bad', word: isLost(node) && node.State !== 'down' ? 'unreachable' : node.State };
+export function nodeHealth(node: NodeSummary, fault: Health | undefined): Health {
+  const state = nodeState(node);
+  if (fault === undefined) {
+    return state;
+  }
+  return state.tone === 'good' ? fault : { tone: fault.tone, word: state.word };
+}
+
+function nodeState(node: NodeSummary): Health {
+  if (isLost(node) && node.State !== 'down') {
+    return { tone: 'idle', word: 'unreachable' };
   }
   if (node.State !== 'ready') {
     return { tone: 'idle', word: node.State };
@@ -117,29 +120,35 @@ export function updateHealth({ Update }: ServiceSummary): Health | undefined {
     case 'rollback_started':
       return { tone: 'busy', word: 'rolling back' };
     case 'paused':
-      return { tone: 'bad', word: 'update stopped', reason: Update.Message };
+      return { tone: 'warn', word: 'update stopped', reason: Update.Message };
     case 'rollback_paused':
-      return { tone: 'bad', word: 'rollback stopped', reason: Update.Message };
+      return { tone: 'warn', word: 'rollback stopped', reason: Update.Message };
     default:
       return undefined;
   }
 }
 
-export function serviceHealth(cluster: Cluster, service: ServiceSummary, now: number): Health {
-  const { ID, Wanted, MayEnd = false, Stopped, Update } = service;
-  if (Stopped) {
+export function serviceHealth(cluster: Cluster, service: ServiceSummary, fault: Health | undefined): Health {
+  if (fault !== undefined) {
+    return fault;
+  }
+  if (service.Stopped) {
     return { tone: 'idle', word: 'stopped' };
   }
-  const tasks = cluster.tasksByService.get(ID) ?? [];
-  const update = Update && { state: Update.State, message: Update.Message };
-  const [fault] = serviceFaults(
-    { isJob: isJob(service), wanted: Wanted, mayEnd: MayEnd, update },
-    tasks.map(judged),
-    now,
-  );
-  return fault === undefined
-    ? (updateHealth(service) ?? replicaHealth(service, tasks))
-    : { tone: 'bad', word: fault.kind, reason: fault.reason };
+  return updateHealth(service) ?? replicaHealth(service, cluster.tasksByService.get(service.ID) ?? []);
+}
+
+/** A task that runs has the colour of its service's fault, so a site that is down has no green box. */
+export function boxHealth(
+  task: TaskSummary,
+  node: NodeSummary | undefined,
+  fault: Health | undefined,
+): Health {
+  const own = taskHealth(task, node);
+  if (fault === undefined || own.tone === 'bad' || own.tone === 'idle') {
+    return own;
+  }
+  return own.tone === 'good' ? fault : { tone: fault.tone, word: own.word };
 }
 
 function replicaHealth(service: ServiceSummary, tasks: readonly TaskSummary[]): Health {
@@ -148,7 +157,7 @@ function replicaHealth(service: ServiceSummary, tasks: readonly TaskSummary[]): 
   }
   if (!tasks.some(isWanted)) {
     const [last] = lastEnds(tasks);
-    return { tone: 'idle', word: last?.State === 'complete' ? 'complete' : 'idle' };
+    return { tone: 'idle', word: last?.State ?? 'idle' };
   }
   return { tone: 'busy', word: isJob(service) ? 'working' : 'starting' };
 }
@@ -156,10 +165,4 @@ function replicaHealth(service: ServiceSummary, tasks: readonly TaskSummary[]): 
 /** Newest first. */
 export function lastEnds(tasks: readonly TaskSummary[]): readonly TaskSummary[] {
   return tasks.filter(hasEnded).sort((a, b) => b.Since - a.Since);
-}
-
-/** The fault of an entry node belongs to that node. */
-export function hasDomainFault({ domains }: Cluster, { ID }: ServiceSummary): boolean {
-  const own = domains.Faults.length === 0 ? [] : domains.Domains.filter(({ ServiceID }) => ServiceID === ID);
-  return partOf(domains, own).Faults.some(({ Nodes }) => Nodes.length === 0);
 }

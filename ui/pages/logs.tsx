@@ -5,8 +5,8 @@ import { useLogs } from '../live/logs.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { type Cluster, inOrder, sum, taskName } from '../model/cluster.ts';
-import { serving } from '../model/health.ts';
-import type { NumberedLine } from '../model/log_lines.ts';
+import { serving } from '../model/states.ts';
+import { MAX_LOG_LINES, type NumberedLine } from '../model/log_lines.ts';
 import { contains, count, timeOfDay } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
 import { Search, Switch } from '../parts/filter.tsx';
@@ -16,6 +16,7 @@ import { RangeForm } from '../parts/log_range.tsx';
 import { logQuery, rangeFlags, WHOLE_RANGE } from '../model/log_range.ts';
 import { useNow } from '../live/clock.ts';
 
+const MAX_TAIL_LINES = 500;
 /** The search reads all lines that are kept. */
 const DRAWN_AT_ONCE = 500;
 /** Scrolling further than this from the end stops following. */
@@ -34,15 +35,15 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
   const hasShell = services.every(({ Stack }) => rights.changes(Stack));
   const ids = services.map(({ ID }) => ID);
   const [range, setRange] = useState(WHOLE_RANGE);
-  const { lines, trouble, tail, isCaughtUp } = useLogs(
-    logQuery({ of, name, serviceIds: ids }, range),
-    sum(ids, (id) => cluster.tasksByService.get(id)?.length),
-  );
+  const tasks = sum(ids, (id) => cluster.tasksByService.get(id)?.length);
+  const [tail] = useState(Math.min(MAX_TAIL_LINES, Math.ceil(MAX_LOG_LINES / tasks)));
+  const { lines, trouble, isCaughtUp } = useLogs(logQuery({ of, name, serviceIds: ids }, range), tail);
+  const isUnread = trouble !== '' && !isCaughtUp && lines.length === 0;
   const [search, setSearch] = useState('');
   const [held, setHeld] = useState<readonly NumberedLine[]>();
   const [shellTask, setShellTask] = useState(hasShell ? cluster.tasks.get(taskId) : undefined);
   const running = inOrder(
-    cluster.looks,
+    cluster.names,
     ids.flatMap((id) => serving(cluster, id)),
   );
   const found = (held ?? lines).filter(
@@ -84,13 +85,15 @@ export function LogsPage({ of, name, services, taskId }: LogsProps) {
       )}
       <div class="panes">
         <div>
-          <Lines
-            lines={found}
-            search={search}
-            empty={emptyText(isCaughtUp, search !== '' || rangeFlags(range) !== '')}
-            follows={held === undefined}
-            onLeaveEnd={() => setHeld(held ?? lines)}
-          />
+          {!isUnread && (
+            <Lines
+              lines={found}
+              search={search}
+              empty={emptyText(isCaughtUp, search !== '' || rangeFlags(range) !== '')}
+              follows={held === undefined}
+              onLeaveEnd={() => setHeld(held ?? lines)}
+            />
+          )}
           {lines.length >= tail && (
             <p class="muted small">
               The page loads the last {tail} lines of each task. The command shows all.
@@ -112,12 +115,12 @@ function emptyText(isCaughtUp: boolean, isFiltered: boolean): string {
 }
 
 function sourceOf(
-  { tasks, nodes, looks }: Cluster,
+  { tasks, nodes, names }: Cluster,
   { source, taskId, serviceId, nodeId }: NumberedLine,
 ): string {
   return (
     source ??
-    `${taskName(looks, tasks.get(taskId) ?? { ServiceID: serviceId, Slot: 0 })}@${nodes.get(nodeId)?.Name ?? '?'}`
+    `${taskName(names, tasks.get(taskId) ?? { ServiceID: serviceId, Slot: 0 })}@${nodes.get(nodeId)?.Name ?? '?'}`
   );
 }
 
@@ -163,14 +166,7 @@ function Lines({ lines, search, empty, follows, onLeaveEnd }: LinesProps) {
         </button>
       )}
       {lines.slice(-drawn).map((line) => (
-        <Line
-          key={line.serial}
-          line={line}
-          source={sourceOf(cluster, line)}
-          hue={cluster.looks.get(line.serviceId)?.hue ?? 0}
-          search={search}
-          today={today}
-        />
+        <Line key={line.serial} line={line} source={sourceOf(cluster, line)} search={search} today={today} />
       ))}
     </div>
   );
@@ -186,13 +182,11 @@ function lineTime(time: string, today: string): string {
 function Line({
   line,
   source,
-  hue,
   search,
   today,
 }: {
   readonly line: NumberedLine;
   readonly source: string;
-  readonly hue: number;
   readonly search: string;
   readonly today: string;
 }) {
@@ -202,7 +196,7 @@ function Line({
     const end = at + search.length;
     return (
       <p class={isError ? 'stderr' : ''}>
-        <time title={time}>{lineTime(time, today)}</time> <b style={{ '--hue': hue }}>{source}</b>{' '}
+        <time title={time}>{lineTime(time, today)}</time> <b>{source}</b>{' '}
         <span>
           {at === -1 ? (
             text
@@ -216,5 +210,5 @@ function Line({
         </span>
       </p>
     );
-  }, [line, source, hue, search, today]);
+  }, [line, source, search, today]);
 }

@@ -1,84 +1,41 @@
-// The first page: the cluster in four numbers, what needs attention, and a column for each node.
+// The first page: what is wrong, the cluster in four numbers, and a column for each node.
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { useFaultTime } from '../live/clock.ts';
 import { useWorld } from '../live/world.ts';
 import { byName, sum } from '../model/cluster.ts';
-import { isJob, isLost, nodeHealth, present, serviceHealth, unreplacedByNode } from '../model/health.ts';
-import { contains, count } from '../model/words.ts';
+import { verdictHealth } from '../model/findings.ts';
+import { isJob, isLost, present, unreplacedByNode } from '../model/states.ts';
+import { contains } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
-import { DomainFaultItem } from '../parts/domains.tsx';
 import { useFilter } from '../parts/filter.tsx';
+import { Findings } from '../parts/findings.tsx';
 import { Empty, Heading, Tile } from '../parts/layout.tsx';
-import { NodeLink, PartsBar, ServiceLink, Status } from '../parts/marks.tsx';
+import { PartsBar, Status } from '../parts/marks.tsx';
 import { LastHour } from '../parts/moments.tsx';
-import { LostSince, type MapFilter, NodeColumn, shownTasks } from '../parts/node_column.tsx';
+import { type MapFilter, NodeColumn, shownTasks } from '../parts/node_column.tsx';
 import { RESOURCES, UsageTile, usageOf } from '../parts/usage.tsx';
 
 /** With more tasks the boxes are small and have no names. */
 const MAX_NAMED_BOXES = 150;
-const MAX_LISTED_FAULTS = 5;
 /** About a window full. The first picture does not wait for the rest. */
 const COLUMNS_PER_FRAME = 25;
 
 export function MapPage() {
-  const { cluster, figures } = useWorld();
-  const now = useFaultTime();
+  const { cluster, reading } = useWorld();
   const { controls, ...filter } = useFilter('Filter by service or node');
-  const faults = [
-    ...byName([...cluster.nodes.values()].filter((node) => nodeHealth(node).tone === 'bad')).map((node) => (
-      <li key={node.ID}>
-        <NodeLink id={node.ID} />
-        <Status health={nodeHealth(node)} />
-        {isLost(node) && <LostSince time={node.LostSince ?? 0} />}
-      </li>
-    )),
-    ...[...figures.nodes.values()]
-      .filter(({ ID, NetworkProblem }) => NetworkProblem && !isLost(cluster.nodes.get(ID)))
-      .map(({ ID, NetworkProblem }) => (
-        <li key={`network ${ID}`}>
-          <NodeLink id={ID} />
-          <Status health={{ tone: 'bad', word: 'network' }} />
-          <span>{NetworkProblem}</span>
-        </li>
-      )),
-    ...byName(cluster.services.values()).flatMap((service) => {
-      const health = serviceHealth(cluster, service, now);
-      return health.tone === 'bad' ? (
-        <li key={service.ID}>
-          <ServiceLink id={service.ID} />
-          <Status health={health} />
-          <span>{health.reason}</span>
-        </li>
-      ) : (
-        []
-      );
-    }),
-    ...cluster.domains.Faults.map((fault) => (
-      <DomainFaultItem key={fault.Problem + fault.Command} fault={fault} />
-    )),
-  ];
-  const verdict =
-    faults.length === 0
-      ? ({ tone: 'good', word: 'no faults' } as const)
-      : ({ tone: 'bad', word: count(faults.length, 'fault') } as const);
   return (
     <>
       <Heading
         title="Map"
         beside={
           <span role="status">
-            <Status health={verdict} />
+            <Status health={verdictHealth(reading)} />
           </span>
         }
       >
         {controls}
       </Heading>
+      <Findings findings={reading.Findings} />
       <Totals />
-      {faults.length > 0 && (
-        <ul class="card faults" aria-label="Faults">
-          {filter.faultsOnly ? faults : faults.slice(0, MAX_LISTED_FAULTS)}
-        </ul>
-      )}
       <Columns {...filter} />
       {cluster.services.size === 0 && (
         <Empty>
@@ -116,17 +73,17 @@ function Totals() {
 }
 
 function Columns(filter: MapFilter) {
-  const { cluster, figures } = useWorld();
-  const { nodes, tasksByNode, looks } = cluster;
+  const { cluster, figures, faults } = useWorld();
+  const { nodes, tasksByNode, names } = cluster;
   const sorted = useMemo(() => byName(nodes.values()), [nodes]);
   const failedByNode = unreplacedByNode(cluster);
   // Waiting tasks come last, so that the nodes keep their places.
   const columns = [...sorted, undefined].flatMap((node) => {
     const id = node?.ID ?? '';
-    const content = { node, looks, tasks: tasksByNode.get(id), failed: failedByNode.get(id) };
+    const content = { node, names, faults, tasks: tasksByNode.get(id), failed: failedByNode.get(id) };
     const boxes = shownTasks(content, filter).length;
     const matches =
-      node !== undefined && contains(node.Name, filter.text) && (!filter.faultsOnly || isLost(node));
+      node !== undefined && contains(node.Name, filter.text) && (!filter.faultsOnly || faults.has(id));
     return matches || boxes > 0 ? { content, boxes } : [];
   });
   const [drawn, setDrawn] = useState(COLUMNS_PER_FRAME);
@@ -135,7 +92,7 @@ function Columns(filter: MapFilter) {
     [drawn, columns.length],
   );
   if (columns.length === 0) {
-    return <Empty>{filter.text === '' ? 'No node and no task has a fault.' : 'Nothing matches.'}</Empty>;
+    return <Empty>Nothing matches.</Empty>;
   }
   const isDense = sum(columns, ({ boxes }) => boxes) > MAX_NAMED_BOXES;
   return (

@@ -1,16 +1,18 @@
 // One node: its use over an hour or up to 14 days, its disk, its tasks, and a drain with its progress.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MachineUse, NodeHistory } from '../../shared/api/figures.ts';
+import { isAboutNode } from '../../shared/api/findings_reading.ts';
 import { isMark } from '../../shared/api/history.ts';
 import type { NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { type Span, usePast } from '../live/past.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
-import { isLost, nodeHealth, present, unreplacedByNode } from '../model/health.ts';
+import { isLost, nodeHealth, present, unreplacedByNode } from '../model/states.ts';
 import { bytes, count, reference, share } from '../model/words.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
 import { Curve } from '../parts/curve.tsx';
+import { Findings } from '../parts/findings.tsx';
 import { Facts, Heading, Section } from '../parts/layout.tsx';
 import { PartsBar, Status } from '../parts/marks.tsx';
 import { LostSince } from '../parts/node_column.tsx';
@@ -24,13 +26,12 @@ const MAX_SAMPLES = 360;
 const GAP_MS = 45_000;
 
 export function NodePage({ node }: { readonly node: NodeSummary }) {
-  const { cluster, figures } = useWorld();
+  const { cluster, figures, reading, faults } = useWorld();
   const { ID, Name, Role, Availability, Address, Platform, Version } = node;
   const tasks = present(cluster.tasksByNode.get(ID));
   const [span, setSpan] = useState<Span>();
   const past = usePast(span, `node=${ID}`);
   const ref = reference(node, cluster.nodes.values());
-  const networkProblem = figures.nodes.get(ID)?.NetworkProblem;
   const Labels = Object.entries(node.Labels)
     .map((pair) => pair.join('='))
     .join('\n');
@@ -41,7 +42,7 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
         above={<a href={href()}>Map</a>}
         beside={
           <span role="status">
-            <Status health={nodeHealth(node)} />
+            <Status health={nodeHealth(node, faults.get(ID))} />
           </span>
         }
       >
@@ -69,11 +70,11 @@ export function NodePage({ node }: { readonly node: NodeSummary }) {
           </ActionButton>
         )}
       </Heading>
-      {networkProblem && <p class="notice bad">Network: {networkProblem}</p>}
+      <Findings findings={reading.Findings.filter((finding) => isAboutNode(finding, node))} />
       {node.LostSince === undefined ? (
         <Use node={node} tasks={tasks} hasCurves={past === undefined} />
       ) : (
-        <p class="notice bad">
+        <p class="notice idle">
           <LostSince time={node.LostSince} />
         </p>
       )}

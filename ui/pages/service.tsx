@@ -1,13 +1,12 @@
 // One service: wanted and running, its update, where each replica is, how tasks ended, and its ports.
 import { useState } from 'preact/hooks';
-import { partOf } from '../../shared/api/domain_list.ts';
 import { capital } from '../../shared/formats/units.ts';
 import type { ServiceSummary, TaskSummary } from '../../shared/api/overview.ts';
-import { useFaultTime } from '../live/clock.ts';
 import { type Span, usePast } from '../live/past.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
-import { taskName } from '../model/cluster.ts';
+import { folded, taskName } from '../model/cluster.ts';
+import { findingsOfService } from '../model/findings.ts';
 import {
   isJob,
   lastEnds,
@@ -17,10 +16,12 @@ import {
   taskHealth,
   unreplaced,
   updateHealth,
-} from '../model/health.ts';
+} from '../model/states.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
-import { DomainFaults, DomainSection } from '../parts/domains.tsx';
+import { DomainSection } from '../parts/domains.tsx';
+import { Findings } from '../parts/findings.tsx';
+import { LastWords } from '../parts/last_words.tsx';
 import { Facts, Heading, Section, Table, Tile } from '../parts/layout.tsx';
 import { Age, NodeLink, PartsBar, Status } from '../parts/marks.tsx';
 import { Events, PastCurves, SpanChoice } from '../parts/past.tsx';
@@ -37,16 +38,15 @@ interface OfService {
 }
 
 export function ServicePage({ service, taskId }: OfService & { readonly taskId: string }) {
-  const { cluster, figures, rights } = useWorld();
-  const now = useFaultTime();
+  const { cluster, figures, reading, faults, rights } = useWorld();
   const { ID, Name, Running, Wanted } = service;
   const [span, setSpan] = useState<Span>();
   const past = usePast(span, `service=${ID}`);
   const tasks = cluster.tasksByService.get(ID) ?? [];
-  const domains = partOf(
-    cluster.domains,
-    cluster.domains.Domains.filter(({ ServiceID }) => ServiceID === ID),
-  );
+  const domains = cluster.domains.Domains.filter(({ ServiceID }) => ServiceID === ID);
+  const failed = unreplaced(cluster, service);
+  const isFailing = faults.has(ID) || failed.length > 0;
+  const showsLog = isFailing && rights.readsLogs(service.Stack);
   return (
     <>
       <Heading
@@ -54,7 +54,7 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         above={<a href={href('services')}>Services</a>}
         beside={
           <span role="status">
-            <Status health={serviceHealth(cluster, service, now)} />
+            <Status health={serviceHealth(cluster, service, faults.get(ID))} />
           </span>
         }
       >
@@ -65,6 +65,8 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
         )}
         <Actions service={service} />
       </Heading>
+      <Findings findings={findingsOfService(reading, cluster, service)} />
+      {showsLog && <LastWords service={service} />}
       <div class="card tiles">
         <Tile
           title="Replicas"
@@ -89,14 +91,9 @@ export function ServicePage({ service, taskId }: OfService & { readonly taskId: 
       <div class="split">
         <div>
           <Section title="Tasks">
-            <TaskTable
-              of="service"
-              tasks={[...present(tasks), ...unreplaced(cluster, service)]}
-              chosenId={taskId}
-            />
+            <TaskTable of="service" tasks={[...present(tasks), ...failed]} chosenId={taskId} />
           </Section>
-          {domains.Domains.length > 0 && <DomainSection title="Domains" list={domains} />}
-          <DomainFaults list={domains} />
+          {domains.length > 0 && <DomainSection title="Domains" domains={domains} />}
           {service.Ports.length > 0 && (
             <Section title="Ports">
               <PortTable services={[service]} />
@@ -205,22 +202,23 @@ function UpdateProgress({ service }: OfService) {
 }
 
 function Ends({ ends }: { readonly ends: readonly TaskSummary[] }) {
-  const { looks } = useWorld().cluster;
+  const { names } = useWorld().cluster;
   return (
     <Section title="Last ends">
       <Table
-        rows={ends}
+        rows={folded(ends, ({ State, ExitCode, Error: error }) => JSON.stringify([State, ExitCode, error]))}
         atFirst={ENDS_AT_FIRST}
         empty="No task has ended."
         columns={[
-          ['Task', (task) => taskName(looks, task)],
+          ['Task', (task) => taskName(names, task)],
           ['Node', (task) => <NodeLink id={task.NodeID} />, 'extra'],
           ['Exit code', (task) => task.ExitCode ?? '–'],
           [
             'End',
             (task) => (
               <>
-                <Status health={taskHealth(task, undefined)} /> <span class="muted">{task.Error}</span>
+                <Status health={taskHealth(task, undefined)} /> <span class="muted">{task.Error}</span>{' '}
+                {task.Count > 1 && <span class="tag">{task.Count} times</span>}
               </>
             ),
             'prose',

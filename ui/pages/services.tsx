@@ -1,13 +1,13 @@
 // The list of all services, and the same by stack.
 import type { ServiceSummary } from '../../shared/api/overview.ts';
-import { useFaultTime } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
 import { byName, groupBy } from '../model/cluster.ts';
-import { hasDomainFault, isJob, serviceHealth } from '../model/health.ts';
+import { isJob, serviceHealth } from '../model/states.ts';
 import { contains, count } from '../model/words.ts';
 import { CommandLine } from '../parts/command_line.tsx';
 import { useFilter } from '../parts/filter.tsx';
+import { Findings } from '../parts/findings.tsx';
 import { Empty, Heading, Section, Table } from '../parts/layout.tsx';
 import { ServiceLink, Status } from '../parts/marks.tsx';
 import { cpuOf, memoryOf } from '../parts/usage.tsx';
@@ -15,15 +15,12 @@ import { BackupMark } from '../parts/backups.tsx';
 import { MirrorMark } from '../parts/mirrors.tsx';
 
 function useServices() {
-  const { cluster } = useWorld();
-  const now = useFaultTime();
+  const { cluster, faults } = useWorld();
   const { text, faultsOnly, controls } = useFilter('Filter by name or image');
   const services = byName(cluster.services.values()).filter(
     (service) =>
       contains(`${service.Name} ${service.Stack} ${service.Image}`, text) &&
-      (!faultsOnly ||
-        serviceHealth(cluster, service, now).tone === 'bad' ||
-        hasDomainFault(cluster, service)),
+      (!faultsOnly || faults.has(service.ID)),
   );
   return { services, controls };
 }
@@ -43,11 +40,12 @@ export function ServicesPage() {
 
 export function StacksPage() {
   const { services, controls } = useServices();
-  const { rights } = useWorld();
+  const { reading, rights } = useWorld();
   const stacks = [...groupBy(services, ({ Stack }) => Stack)].filter(([name]) => name !== '');
   return (
     <>
       <Heading title="Stacks">{controls}</Heading>
+      <Findings findings={reading.Findings.filter(({ Subject }) => Subject.Kind === 'stack')} />
       {stacks.map(([name, members]) => (
         <Section
           key={name}
@@ -76,8 +74,7 @@ export function StacksPage() {
 }
 
 function ServiceTable({ services }: { readonly services: readonly ServiceSummary[] }) {
-  const { cluster, figures } = useWorld();
-  const now = useFaultTime();
+  const { cluster, figures, faults } = useWorld();
   return (
     <div class="services">
       <Table
@@ -96,12 +93,7 @@ function ServiceTable({ services }: { readonly services: readonly ServiceSummary
             'State',
             (service) => (
               <>
-                <Status health={serviceHealth(cluster, service, now)} />
-                {hasDomainFault(cluster, service) && (
-                  <div>
-                    <Status health={{ tone: 'bad', word: 'domain' }} />
-                  </div>
-                )}
+                <Status health={serviceHealth(cluster, service, faults.get(service.ID))} />
                 <BackupMark service={service} />
                 <MirrorMark service={service} />
               </>

@@ -10,7 +10,7 @@ import { ago } from '../../shared/formats/units.ts';
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useAnswer } from '../live/world.ts';
-import type { Health } from '../model/health.ts';
+import type { Health } from '../model/states.ts';
 import { ActionButton } from '../parts/action_button.tsx';
 import { CommandLine } from '../parts/command_line.tsx';
 import { Empty, Heading, Table } from '../parts/layout.tsx';
@@ -43,16 +43,17 @@ export function StackHistoryPage({ name }: { readonly name: string }) {
           <Empty>{trouble ?? 'Loading…'}</Empty>
         ) : (
           <Table
+            wraps
             rows={answer}
             empty="No release to show. Only skein stack deploy records them."
             columns={[
               ['Release', ({ Release }) => Release],
               ['State', ({ State }) => <Status health={{ tone: TONES[State], word: State }} />],
-              ['Created', ({ CreatedAt }) => ago(CreatedAt, now), 'extra'],
-              ['Author', ({ Author }) => Author, 'extra'],
+              ['Created', ({ CreatedAt }) => ago(CreatedAt, now)],
+              ['Author', ({ Author }) => Author],
               ['Commit', commitText, 'extra'],
               ['Cause', ({ Cause }) => Cause, 'extra'],
-              ['Changes', ({ Changes }) => Changes],
+              ['Changes', ({ Changes }) => Changes, 'line'],
               [
                 'Action',
                 (release) =>

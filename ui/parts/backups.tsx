@@ -8,10 +8,13 @@ import {
   SURPRISING_GAPS,
 } from '../../shared/api/backups.ts';
 import type { ServiceSummary } from '../../shared/api/overview.ts';
-import { useFaultTime } from '../live/clock.ts';
-import type { Health } from '../model/health.ts';
+import { useNow } from '../live/clock.ts';
+import type { Health } from '../model/states.ts';
 import { Section, Table } from './layout.tsx';
 import { Age, Status } from './marks.tsx';
+
+/** A backup grows old without any news from the cluster. */
+const REDRAW_MS = 5_000;
 
 const HEALTH = {
   failed: { tone: 'bad', word: 'backup failed' },
@@ -28,7 +31,7 @@ function healthOf(data: DataBackup, now: number): Health {
 
 /** Shows nothing while all is well. */
 export function BackupMark({ service }: { readonly service: ServiceSummary }) {
-  const now = useFaultTime();
+  const now = useNow(REDRAW_MS);
   const all = service.Backups?.map((data) => healthOf(data, now)) ?? [];
   if (service.LeftOut?.some(({ Reason }) => SURPRISING_GAPS.includes(Reason))) {
     all.push(HEALTH.lacking);
@@ -44,7 +47,7 @@ export function BackupMark({ service }: { readonly service: ServiceSummary }) {
 }
 
 export function BackupTable({ service }: { readonly service: ServiceSummary }) {
-  const now = useFaultTime();
+  const now = useNow(REDRAW_MS);
   const rows = [
     ...(service.Backups ?? []).map((data) => homeRow(data, now)),
     ...(service.LeftOut ?? []).map(leftOutRow),

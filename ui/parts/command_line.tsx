@@ -6,7 +6,10 @@ import { useWorld } from '../live/world.ts';
 const CONFIRMATION_MS = 1_500;
 
 export function CommandLine({ words }: { readonly words: string }) {
-  const line = `${useWorld().command} ${words}`;
+  return <Command line={`${useWorld().command} ${words}`} />;
+}
+
+export function Command({ line }: { readonly line: string }) {
   const code = useRef<HTMLElement>(null);
   const [isCopied, setCopied] = useState(false);
   useEffect(() => (isCopied ? after(CONFIRMATION_MS, () => setCopied(false)) : undefined), [isCopied]);

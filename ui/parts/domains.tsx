@@ -1,14 +1,8 @@
-// Domains with their replicas and certificates, and their faults with what to type.
-import {
-  certificateText,
-  type DomainFault,
-  type DomainList,
-  type ListedDomain,
-  subjectOf,
-} from '../../shared/api/domain_list.ts';
+// Domains with their replicas and certificates.
+import { certificateText, type ListedDomain } from '../../shared/api/domain_list.ts';
 import { ruleTexts } from '../../shared/api/domain_rule_text.ts';
-import { href } from '../live/route.ts';
-import { CommandLine } from './command_line.tsx';
+import { useWorld } from '../live/world.ts';
+import { domainHealth } from '../model/findings.ts';
 import { Section, Table } from './layout.tsx';
 import { ServiceLink, Status } from './marks.tsx';
 
@@ -16,11 +10,19 @@ function rulesText({ Rules = {}, RedirectTo }: ListedDomain): string {
   return RedirectTo === undefined ? ruleTexts(Rules).join(', ') : `redirects to ${RedirectTo}`;
 }
 
-export function DomainSection({ title, list }: { readonly title: string; readonly list: DomainList }) {
+export function DomainSection({
+  title,
+  domains,
+}: {
+  readonly title: string;
+  readonly domains: readonly ListedDomain[];
+}) {
+  const { reading, faults } = useWorld();
   return (
     <Section title={title}>
       <Table
-        rows={list.Domains.map((domain) => ({ ...domain, ID: `${domain.Name} ${domain.ServiceID}` }))}
+        wraps
+        rows={domains.map((domain) => ({ ...domain, ID: `${domain.Name} ${domain.ServiceID}` }))}
         empty="No service has a domain."
         columns={[
           [
@@ -30,12 +32,12 @@ export function DomainSection({ title, list }: { readonly title: string; readonl
                 {Name}
               </a>
             ),
-            'prose',
+            'host',
           ],
           [
             'Leads to',
             ({ ServiceID, Port, RedirectTo }) => (
-              <span class="target">
+              <span>
                 <ServiceLink id={ServiceID} />
                 {RedirectTo === undefined && <span class="muted">:{Port || '?'}</span>}
               </span>
@@ -44,57 +46,12 @@ export function DomainSection({ title, list }: { readonly title: string; readonl
           ],
           [
             'Replicas',
-            ({ Replicas, WantedReplicas, RedirectTo }) =>
-              RedirectTo ? '' : `${Replicas} of ${WantedReplicas}`,
-            'extra',
+            (domain) => <Status health={domainHealth(reading, domain, faults.get(domain.ServiceID))} />,
           ],
-          ['Certificate', certificateText, 'prose'],
-          ...(list.Domains.some(rulesText) ? [['Rules', rulesText, 'prose'] as const] : []),
+          ['Certificate', certificateText],
+          ...(domains.some(rulesText) ? [['Rules', rulesText, 'line'] as const] : []),
         ]}
       />
     </Section>
-  );
-}
-
-export function DomainFaults({ list }: { readonly list: DomainList }) {
-  return list.Faults.length === 0 ? null : (
-    <Section title="Faults of domains">
-      <Table
-        rows={list.Faults.map((fault, at) => ({ ...fault, ID: String(at) }))}
-        empty=""
-        columns={[
-          ['Severity', ({ Severity }) => <Status health={{ tone: 'bad', word: Severity }} />, 'extra'],
-          [
-            'Problem',
-            (fault) => (
-              <>
-                <b>{subjectOf(fault)}</b>: {fault.Problem}
-              </>
-            ),
-            'prose',
-          ],
-        ]}
-        detail={({ Nodes, Command }) =>
-          Nodes.length === 0 ? (
-            <CommandLine words={Command.replace(/^skein /, '')} />
-          ) : (
-            <>
-              Run there: <code>{Command}</code>
-            </>
-          )
-        }
-      />
-    </Section>
-  );
-}
-
-/** For the map's list of faults. */
-export function DomainFaultItem({ fault }: { readonly fault: DomainFault }) {
-  return (
-    <li>
-      <a href={href('domains')}>{subjectOf(fault)}</a>
-      <Status health={{ tone: 'bad', word: 'domain' }} />
-      <span>{fault.Problem}</span>
-    </li>
   );
 }

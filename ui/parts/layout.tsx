@@ -41,11 +41,11 @@ export function Empty({ children }: { readonly children: ComponentChildren }) {
   return <div class="empty">{children}</div>;
 }
 
-/** A phone leaves out the columns of the kinds `extra` and `figure`. */
+/** A phone leaves out the columns of the kinds `extra` and `figure`. In a table that wraps, `host` and `line` get a line each. */
 export type Column<T> = readonly [
   title: string,
   cell: (row: T) => ComponentChildren,
-  kind?: 'extra' | 'figure' | 'prose' | 'actions',
+  kind?: 'extra' | 'figure' | 'prose' | 'actions' | 'host' | 'line',
 ];
 
 interface TableProps<T> {
@@ -55,6 +55,8 @@ interface TableProps<T> {
   /** Shown below a row, over its whole width. */
   readonly detail?: (row: T) => ComponentChildren;
   readonly atFirst?: number;
+  /** A phone has no room for its columns side by side, and shows each row as a few lines. */
+  readonly wraps?: boolean;
 }
 
 export function Table<T extends { readonly ID: string }>({
@@ -63,13 +65,14 @@ export function Table<T extends { readonly ID: string }>({
   empty,
   detail,
   atFirst = ROWS_AT_ONCE,
+  wraps = false,
 }: TableProps<T>) {
   const [shown, setShown] = useState(atFirst);
   if (rows.length === 0) {
     return <Empty>{empty}</Empty>;
   }
   return (
-    <div class="table">
+    <div class={wraps ? 'table wraps' : 'table'}>
       <table>
         <thead>
           <tr>

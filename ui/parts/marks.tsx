@@ -2,11 +2,13 @@
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
-import type { Health } from '../model/health.ts';
+import type { Health } from '../model/states.ts';
 import { share, span } from '../model/words.ts';
 
 /** A bar is amber from this share on. */
 const NEARLY_FULL = 0.9;
+/** Enough for the name of a service within its stack, and the number of a replica. */
+const KEPT_END_CHARACTERS = 14;
 
 export function Status({ health }: { readonly health: Health }) {
   return <span class={`status ${health.tone}`}>{health.word}</span>;
@@ -61,12 +63,22 @@ export function NodeLink({ id }: { readonly id: string }) {
 }
 
 export function ServiceLink({ id, text }: { readonly id: string; readonly text?: string }) {
-  const look = useWorld().cluster.looks.get(id);
-  return look === undefined ? (
+  const name = useWorld().cluster.names.get(id);
+  return name === undefined ? (
     <span>{text}</span>
   ) : (
-    <a class="service" style={{ '--hue': look.hue }} href={href('service', look.name)}>
-      {text ?? look.name}
+    <a class="service" href={href('service', name)}>
+      {text ?? name}
     </a>
+  );
+}
+
+/** Loses its middle where the room is short. The services of one stack differ only in their ends. */
+export function LongName({ name }: { readonly name: string }) {
+  return (
+    <span class="long-name">
+      <span>{name.slice(0, -KEPT_END_CHARACTERS)}</span>
+      <span>{name.slice(-KEPT_END_CHARACTERS)}</span>
+    </span>
   );
 }

@@ -1,6 +1,6 @@
 // The mirrors of a service's volumes: a mark for lists, and a table for its page.
 import type { MirrorSummary, ServiceSummary } from '../../shared/api/overview.ts';
-import type { Health } from '../model/health.ts';
+import type { Health } from '../model/states.ts';
 import { Section, Table } from './layout.tsx';
 import { Age, Status } from './marks.tsx';
 

@@ -4,6 +4,7 @@ import { TIMELINE_SPAN_MS } from '../../shared/api/overview.ts';
 import { useNow } from '../live/clock.ts';
 import { href } from '../live/route.ts';
 import { useWorld } from '../live/world.ts';
+import { folded } from '../model/cluster.ts';
 import { count, timeIn, timeOfDay } from '../model/words.ts';
 import { Section, Table } from './layout.tsx';
 
@@ -54,7 +55,9 @@ export function Moments({
 }
 
 export function LastHour({ of }: { readonly of?: string }) {
-  const moments = useLastHour().moments.filter(({ ID }) => of === undefined || ID === of);
+  const all = useLastHour().moments.filter(({ ID }) => of === undefined || ID === of);
+  // A crash loop would fill the list, so a service has only its last failure here. The timeline has each.
+  const moments = folded(all, (moment) => (moment.Kind === 'task' && moment.Fault ? moment.ID : moment));
   return (
     <Section title="Last hour">
       <Moments moments={moments} atFirst={RECENT_ROWS} empty="Nothing happened." />

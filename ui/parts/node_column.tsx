@@ -4,9 +4,9 @@ import type { NodeSummary, TaskSummary } from '../../shared/api/overview.ts';
 import { href } from '../live/route.ts';
 import type { Figures } from '../live/world.ts';
 import { type Cluster, inOrder, taskName } from '../model/cluster.ts';
-import { isLost, nodeHealth, present, taskHealth } from '../model/health.ts';
+import { boxHealth, type Health, isLost, nodeHealth, present } from '../model/states.ts';
 import { contains, count, timeOfDay } from '../model/words.ts';
-import { Age, Status } from './marks.tsx';
+import { Age, LongName, Status } from './marks.tsx';
 import { RESOURCES, UsageLine, usageOf } from './usage.tsx';
 
 /** The node's own page lists the rest. */
@@ -23,31 +23,43 @@ export interface ColumnContent {
   readonly tasks: readonly TaskSummary[] | undefined;
   /** Tasks that failed here and have no successor yet. */
   readonly failed: readonly TaskSummary[] | undefined;
-  readonly looks: Cluster['looks'];
+  readonly names: Cluster['names'];
+  readonly faults: ReadonlyMap<string, Health>;
 }
 
 export function shownTasks(
-  { node, tasks, failed = [], looks }: ColumnContent,
+  { node, tasks, failed = [], names, faults }: ColumnContent,
   { text, faultsOnly }: MapFilter,
 ): readonly TaskSummary[] {
   const takesAll = contains(node?.Name ?? '', text);
   return [...present(tasks), ...failed].filter(
     (task) =>
-      (takesAll || contains(taskName(looks, task), text)) &&
-      (!faultsOnly || taskHealth(task, node).tone !== 'good'),
+      (takesAll || contains(taskName(names, task), text)) &&
+      (!faultsOnly || boxHealth(task, node, faults.get(task.ServiceID)).tone !== 'good'),
   );
 }
 
 type ColumnProps = ColumnContent & MapFilter & { readonly uses: Figures['nodes']; readonly isDense: boolean };
 
-export function NodeColumn({ node, tasks, failed, looks, text, faultsOnly, uses, isDense }: ColumnProps) {
+export function NodeColumn({
+  node,
+  tasks,
+  failed,
+  names,
+  faults,
+  text,
+  faultsOnly,
+  uses,
+  isDense,
+}: ColumnProps) {
+  const fault = faults.get(node?.ID ?? '');
   const head = useMemo(
-    () => node && <NodeHead node={node} tasks={present(tasks)} uses={uses} />,
-    [node, tasks, uses],
+    () => node && <NodeHead node={node} fault={fault} tasks={present(tasks)} uses={uses} />,
+    [node, fault, tasks, uses],
   );
   const boxes = useMemo(() => {
-    const content = { node, tasks, failed, looks };
-    const shown = inOrder(looks, shownTasks(content, { text, faultsOnly }));
+    const content = { node, tasks, failed, names, faults };
+    const shown = inOrder(names, shownTasks(content, { text, faultsOnly }));
     return (
       <>
         <div class="boxes" aria-hidden={isDense}>
@@ -56,10 +68,10 @@ export function NodeColumn({ node, tasks, failed, looks, text, faultsOnly, uses,
         {(isDense || shown.length === 0) && <p class="muted small">{count(shown.length, 'task')}</p>}
       </>
     );
-  }, [node, tasks, failed, looks, text, faultsOnly, isDense]);
+  }, [node, tasks, failed, names, faults, text, faultsOnly, isDense]);
   return (
     <article
-      class={`card column ${isLost(node) ? 'lost' : ''} ${node === undefined ? 'unplaced' : ''}`}
+      class={`card column ${fault === undefined ? '' : `faulty ${fault.tone}`} ${isLost(node) ? 'lost' : ''} ${node === undefined ? 'unplaced' : ''}`}
       aria-label={node?.Name ?? 'Waiting for a node'}
     >
       {head ?? <h2>Waiting for a node</h2>}
@@ -70,10 +82,12 @@ export function NodeColumn({ node, tasks, failed, looks, text, faultsOnly, uses,
 
 function NodeHead({
   node,
+  fault,
   tasks,
   uses,
 }: {
   readonly node: NodeSummary;
+  readonly fault: Health | undefined;
   readonly tasks: readonly TaskSummary[];
   readonly uses: Figures['nodes'];
 }) {
@@ -86,7 +100,7 @@ function NodeHead({
           </a>
         </h2>
         {node.Role !== 'worker' && <span class={`tag ${node.Role}`}>{node.Role}</span>}
-        <Status health={nodeHealth(node)} />
+        <Status health={nodeHealth(node, fault)} />
       </div>
       <div class="vitals">
         {node.LostSince === undefined ? (
@@ -110,20 +124,19 @@ export function LostSince({ time }: { readonly time: number }) {
 }
 
 /** Thousands of small boxes would bury the keyboard and screen readers. They reach the tasks by the node's page. */
-function box(task: TaskSummary, { node, looks }: ColumnContent, isDense: boolean) {
-  const { name = '', hue = 0 } = looks.get(task.ServiceID) ?? {};
-  const { tone, word } = taskHealth(task, node);
-  const label = taskName(looks, task);
+function box(task: TaskSummary, { node, names, faults }: ColumnContent, isDense: boolean) {
+  const name = names.get(task.ServiceID) ?? '';
+  const { tone, word } = boxHealth(task, node, faults.get(task.ServiceID));
+  const label = taskName(names, task);
   return (
     <a
       key={task.ID}
       class={`box ${tone}`}
-      style={`--hue:${hue}`}
       href={href('service', name, task.ID)}
       title={`${label}: ${word}`}
       tabIndex={isDense ? -1 : 0}
     >
-      {!isDense && <span>{label}</span>}
+      {!isDense && <LongName name={label} />}
       {!isDense && tone !== 'good' && <small>{word}</small>}
     </a>
   );

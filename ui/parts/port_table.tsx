@@ -2,14 +2,14 @@
 import type { PortSummary, ServiceSummary } from '../../shared/api/overview.ts';
 import { useWorld } from '../live/world.ts';
 import { type Cluster, inOrder, taskName } from '../model/cluster.ts';
-import { serving } from '../model/health.ts';
+import { serving } from '../model/states.ts';
 import { Table } from './layout.tsx';
 import { ServiceLink, Status } from './marks.tsx';
 
 const MAX_NAMED_TASKS = 4;
 
 export function PortTable({ services }: { readonly services: readonly ServiceSummary[] }) {
-  const { cluster } = useWorld();
+  const { cluster, faults } = useWorld();
   const rows = services
     .flatMap(({ ID, Ports }) => Ports.map((port, at) => ({ ...port, ID: `${ID}/${at}`, serviceId: ID })))
     .sort((a, b) => a.Published - b.Published);
@@ -31,7 +31,7 @@ export function PortTable({ services }: { readonly services: readonly ServiceSum
         [
           'Leads to',
           (port) => (
-            <span class="target">
+            <span>
               <ServiceLink id={port.serviceId} />
               <span class="muted">:{port.Target}</span>
             </span>
@@ -40,7 +40,9 @@ export function PortTable({ services }: { readonly services: readonly ServiceSum
         [
           'Answered by',
           (port) =>
-            answerers(cluster, port.serviceId, port) || <Status health={{ tone: 'bad', word: 'nobody' }} />,
+            answerers(cluster, port.serviceId, port) || (
+              <Status health={{ tone: faults.get(port.serviceId)?.tone ?? 'idle', word: 'nobody' }} />
+            ),
           'prose',
         ],
       ]}
@@ -49,13 +51,13 @@ export function PortTable({ services }: { readonly services: readonly ServiceSum
 }
 
 function answerers(cluster: Cluster, serviceId: string, port: PortSummary): string {
-  const tasks = inOrder(cluster.looks, serving(cluster, serviceId));
+  const tasks = inOrder(cluster.names, serving(cluster, serviceId));
   const named = tasks.slice(0, MAX_NAMED_TASKS).map((task) => {
     const bound = task.Ports?.find(
       ({ Target, Protocol }) => Target === port.Target && Protocol === port.Protocol,
     );
     const chosen = port.Published === 0 && bound !== undefined ? `:${bound.Published}` : '';
-    return `${taskName(cluster.looks, task)} on ${cluster.nodes.get(task.NodeID)?.Name}${chosen}`;
+    return `${taskName(cluster.names, task)} on ${cluster.nodes.get(task.NodeID)?.Name}${chosen}`;
   });
   return named.join(', ') + (tasks.length > named.length ? ` and ${tasks.length - named.length} more` : '');
 }

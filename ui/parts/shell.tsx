@@ -12,7 +12,7 @@ interface ShellProps {
 }
 
 export function Shell({ task, choices, onChoose }: ShellProps) {
-  const { looks, nodes, tasks } = useWorld().cluster;
+  const { names, nodes, tasks } = useWorld().cluster;
   const place = useRef<HTMLDivElement>(null);
   const [end, setEnd] = useState('');
   useEffect(() => {
@@ -34,7 +34,7 @@ export function Shell({ task, choices, onChoose }: ShellProps) {
           >
             {listed.map((each) => (
               <option key={each.ID} value={each.ID}>
-                {taskName(looks, each)} on {nodes.get(each.NodeID)?.Name}
+                {taskName(names, each)} on {nodes.get(each.NodeID)?.Name}
               </option>
             ))}
           </select>
@@ -44,7 +44,7 @@ export function Shell({ task, choices, onChoose }: ShellProps) {
         </header>
         <div ref={place} class="screen" />
       </section>
-      <CommandLine words={`exec -it ${looks.get(task.ServiceID)?.name}.${task.Slot || task.NodeID} sh`} />
+      <CommandLine words={`exec -it ${names.get(task.ServiceID)}.${task.Slot || task.NodeID} sh`} />
     </div>
   );
 }

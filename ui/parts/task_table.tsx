@@ -5,7 +5,7 @@ import type { TaskSummary } from '../../shared/api/overview.ts';
 import { href } from '../live/route.ts';
 import { useAnswer, useWorld } from '../live/world.ts';
 import { inOrder, taskName } from '../model/cluster.ts';
-import { hasFailed, isWanted, taskHealth } from '../model/health.ts';
+import { hasFailed, isWanted, taskHealth } from '../model/states.ts';
 import { count } from '../model/words.ts';
 import { type Column, Table } from './layout.tsx';
 import { Age, NodeLink, ServiceLink, Status } from './marks.tsx';
@@ -26,12 +26,12 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
     task.ID === chosenId
       ? 3
       : Number(isWanted(task) || hasFailed(task)) * (healthOf(task).tone === 'bad' ? 2 : 1);
-  const rows = inOrder(cluster.looks, tasks).toSorted((a, b) => rank(b) - rank(a));
+  const rows = inOrder(cluster.names, tasks).toSorted((a, b) => rank(b) - rank(a));
   const openId =
     pickedId ??
     rows.find((task) => task.WaitsForData || (task.State === 'pending' && task.Error !== undefined))?.ID;
   const measured = ({ ID }: TaskSummary) => [figures.tasks.get(ID) ?? []].flat();
-  const name = (task: TaskSummary) => taskName(cluster.looks, task);
+  const name = (task: TaskSummary) => taskName(cluster.names, task);
   const actions = (task: TaskSummary) => (
     <>
       {rights.changes(cluster.services.get(task.ServiceID)?.Stack ?? '') &&
@@ -39,7 +39,7 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
           <a
             class="button quiet extra"
             aria-label={`Shell in ${name(task)}`}
-            href={href('service-logs', cluster.looks.get(task.ServiceID)?.name ?? '', task.ID)}
+            href={href('service-logs', cluster.names.get(task.ServiceID) ?? '', task.ID)}
           >
             Shell
           </a>
