@@ -11,6 +11,7 @@ import type { Logger } from '../shared/log.ts';
 import type { Random } from '../shared/random.ts';
 import { storeCodec } from '../shared/wire/objects/store.ts';
 import { AlertWatcher, type WatcherDependencies } from './watch/alerts/watcher.ts';
+import { FindingKeeper, type FindingKeeperDependencies } from './watch/findings/keeper.ts';
 import { Allocator } from './allocator/allocator.ts';
 import { Autoscaler } from './autoscaler/autoscaler.ts';
 import { probesOf } from './autoscaler/scaled_services.ts';
@@ -51,6 +52,14 @@ import { VolumePlaces } from './store/volume_places.ts';
 import { AutoRebalance } from './scheduler/auto_rebalance.ts';
 import { DueLoop } from './store/loops/due_loop.ts';
 
+export type NodeReach = Pick<FindingKeeperDependencies, 'askFacts' | 'findImage' | 'loneImages'>;
+
+const NO_REACH: NodeReach = {
+  askFacts: () => Promise.reject(new Error('this manager reaches no node')),
+  findImage: async () => ({ claims: [] }),
+  loneImages: async () => [],
+};
+
 export interface PartsDependencies {
   readonly clock: Clock;
   readonly random: Random;
@@ -79,7 +88,7 @@ export interface PartsDependencies {
   /** Reaches the daemon of this host. */
   readonly backupWork: BackupDriversDependencies['work'];
   /** Reaches the channels of alerts, and the nodes for their facts; absent: the leader sends no alerts. */
-  readonly alerting?: Pick<WatcherDependencies, 'askFacts' | 'send' | 'loneImages'> | undefined;
+  readonly alerting?: (Pick<WatcherDependencies, 'send'> & NodeReach) | undefined;
   /** See `LoopDependencies`. */
   readonly wholePlanReplicas?: number | undefined;
   /** From so many tasks on, the log is compact. The simulator's clusters have fewer than the default. */
@@ -94,6 +103,7 @@ export interface ManagerParts {
   readonly dispatcher: Dispatcher;
   readonly logs: LogBroker;
   readonly figures: FigureCollector;
+  readonly findings: FindingKeeper;
   readonly membership: MembershipService;
   readonly backups: BackupDrivers;
   /** Makes the control loops, in the order in which they start. */
@@ -139,6 +149,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   const figures = new FigureCollector({ store, clock, probes: (nodeId) => probesOf(store.view, nodeId) });
   const membership = new MembershipService({ store, raft, random, log, probe });
   const backups = new BackupDrivers({ store, clock, work: dependencies.backupWork });
+  const { alerting } = dependencies;
+  const findings = new FindingKeeper({ store, clock, volumes, ...(alerting ?? NO_REACH) });
   const loop = (part: string) => ({ store, clock, random, log: log.child({ part }) });
   const createLoops = () => [
     // First, because lists of nodes name the old leader until it has written.
@@ -169,9 +181,8 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
       tokensAt: (nodeId) => dispatcher.sessions.get(nodeId)?.tokens ?? [],
     }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
-    ...(dependencies.alerting
-      ? [new AlertWatcher({ ...loop('alerts'), ...dependencies.alerting, volumes })]
-      : []),
+    findings,
+    ...(alerting ? [new AlertWatcher({ ...loop('alerts'), send: alerting.send, findings })] : []),
     new OperationRunner({
       ...loop('operations'),
       progress,
@@ -184,5 +195,17 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
       },
     }),
   ];
-  return { store, volumes, ca, control, dispatcher, logs, figures, membership, backups, createLoops };
+  return {
+    store,
+    volumes,
+    ca,
+    control,
+    dispatcher,
+    logs,
+    figures,
+    findings,
+    membership,
+    backups,
+    createLoops,
+  };
 }

@@ -2,7 +2,6 @@
 // when each part starts.
 import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
-import type { NodeFacts } from '../shared/doctor/facts.ts';
 import { isRevoked } from '../shared/model/cluster.ts';
 import { CurrentIdentity, type Identity } from '../shared/identity/identity.ts';
 import { IdentityWatcher } from '../shared/identity/watcher.ts';
@@ -12,6 +11,7 @@ import type { Logger } from '../shared/log.ts';
 import type { AlertService } from '../shared/protocol/alerts.ts';
 import type { ManagerService, ManagerState } from '../shared/protocol/control.ts';
 import type { FigureService } from '../shared/protocol/figures.ts';
+import type { FindingService } from '../shared/protocol/findings.ts';
 import type { LogService } from '../shared/protocol/logs.ts';
 import type { HistoryService } from '../shared/protocol/history.ts';
 import type { ManagerConfig } from '../shared/protocol/manager_process.ts';
@@ -40,6 +40,7 @@ import { electionMethods } from '../shared/wire/methods/elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from '../shared/wire/methods/figures.ts';
 import type { DataCatalogService } from '../shared/protocol/data.ts';
 import { dataCatalogMethods } from '../shared/wire/methods/data.ts';
+import { findingMethods } from '../shared/wire/methods/findings.ts';
 import { historyMethods } from '../shared/wire/methods/history.ts';
 import { imageCatalogMethods, imageRelayMethods } from '../shared/wire/methods/images.ts';
 import { logMethods } from '../shared/wire/methods/logs.ts';
@@ -49,6 +50,8 @@ import { raftTransportMethods } from '../shared/wire/methods/raft.ts';
 import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts';
 import { workAtDaemon } from './data/backups/own_daemon.ts';
 import { askFacts } from './watch/findings/ask_facts.ts';
+import { ofAnyLeader, orNone } from './watch/findings/earlier_leader.ts';
+import { FindingKeeper } from './watch/findings/keeper.ts';
 import { sender } from './watch/alerts/channels/send.ts';
 import { outageFile } from './watch/alerts/outage_file.ts';
 import { OutageWatch } from './watch/alerts/outage_watch.ts';
@@ -81,7 +84,7 @@ import { CopyKeeper } from './images/copy_keeper.ts';
 import { ImageRelay } from './images/relay.ts';
 import { SourceChannels } from './images/source_channels.ts';
 import { Spools } from './images/spools.ts';
-import { managerParts } from './parts.ts';
+import { managerParts, type NodeReach } from './parts.ts';
 import { PeerConnections } from './peer_connections.ts';
 import { ConsensusNode } from './raft/node.ts';
 import { checkingMarks } from './raft/transport/snapshot_marks.ts';
@@ -148,36 +151,47 @@ export class RunningManager {
     this.peers = new PeerConnections({ clock, identity: this.identity });
     const raft = raftProxy(() => this.raft);
     const send = sender(clock);
-    const { store, volumes, ca, control, dispatcher, logs, figures, membership, backups, createLoops } =
-      managerParts({
-        clock,
-        random,
-        log,
-        raft,
-        defer: setImmediate,
-        identity: () => this.identity.get(),
-        leaderAddress: () => this.leaderAddress(),
-        managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
-        probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
-        hostLives: (address) => hostLives(clock, address),
-        moveSteps: (id, move, signal): NodeSteps =>
-          new NodeSteps({ clock, channels: sources }, id, move, signal),
-        mirrorSteps: (nodeId): MirrorSteps => mirrorStepsAt(() => sources.openOrdinary(nodeId)),
-        takeDoubt: () => {
-          const { isForced } = this;
-          this.isForced = false;
-          return isForced;
-        },
-        backupWork: (attempt, signal): Promise<string> =>
-          workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
-        alerting: {
-          send,
-          loneImages: () => this.images.listLone(),
-          askFacts: (nodeId, skipsLinks, signal): Promise<NodeFacts> =>
-            askFacts(sources.openOrdinary(nodeId), skipsLinks, signal),
-        },
-        heard: () => this.transport?.addresses() ?? new Map(),
-      });
+    const reach: NodeReach = {
+      askFacts: (nodeId, question, signal) => askFacts(sources.openOrdinary(nodeId), question, signal),
+      findImage: (name, signal) => catalog.find({ name }, localContext(signal)),
+      loneImages: (signal) => catalog.listLone(localContext(signal)).catch(orNone([])),
+    };
+    const {
+      store,
+      volumes,
+      ca,
+      control,
+      dispatcher,
+      logs,
+      figures,
+      findings,
+      membership,
+      backups,
+      createLoops,
+    } = managerParts({
+      clock,
+      random,
+      log,
+      raft,
+      defer: setImmediate,
+      identity: () => this.identity.get(),
+      leaderAddress: () => this.leaderAddress(),
+      managerAddresses: () => this.raft?.status().members.map(({ address }) => address) ?? [],
+      probe: (address, nodeId, signal) => this.probe(address, nodeId, signal),
+      hostLives: (address) => hostLives(clock, address),
+      moveSteps: (id, move, signal): NodeSteps =>
+        new NodeSteps({ clock, channels: sources }, id, move, signal),
+      mirrorSteps: (nodeId): MirrorSteps => mirrorStepsAt(() => sources.openOrdinary(nodeId)),
+      takeDoubt: () => {
+        const { isForced } = this;
+        this.isForced = false;
+        return isForced;
+      },
+      backupWork: (attempt, signal): Promise<string> =>
+        workAtDaemon(sources.openOrdinary(this.identity.get().nodeId), attempt, signal),
+      alerting: { send, ...reach },
+      heard: () => this.transport?.addresses() ?? new Map(),
+    });
     this.store = store;
     this.dispatcher = dispatcher;
     this.createLoops = () => [
@@ -270,7 +284,18 @@ export class RunningManager {
       server.serve(channelMethods, switchboard);
       server.serve(channelAnnouncerMethods, atLeader(channelAnnouncerMethods, dispatcher));
     }
+    const atLeaderFindings = atLeader<FindingService>(findingMethods, findings);
+    this.cluster.serve(findingMethods, atLeaderFindings);
+    this.local.serve(
+      findingMethods,
+      ofAnyLeader({
+        leader: atLeaderFindings,
+        own: new FindingKeeper({ store, clock, volumes, ...reach, leader: atLeaderControl }),
+        readBarrier: (signal) => raft.readBarrier(signal),
+      }),
+    );
     this.metrics = new ManagerMetrics({
+      findings,
       clock,
       store,
       volumes,

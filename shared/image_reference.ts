@@ -176,3 +176,9 @@ function isHost(first: string): boolean {
 function cutAt(text: string, at: number): [string, string | undefined] {
   return at < 0 ? [text, undefined] : [text.slice(0, at), text.slice(at + 1)];
 }
+
+/** The full form of a name with a tag. Undefined for ids, digests and invalid names. */
+export function tagOf(text: string): string | undefined {
+  const name = parseNameIfValid(text);
+  return name === undefined || name.digest !== '' ? undefined : fullName(withDefaultTag(name));
+}

@@ -1,4 +1,5 @@
 // skein doctor: prints the daemon's findings, and ends with the exit code of a monitoring plugin.
+import type { FindingJson, FindingList } from '../../shared/api/findings.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { CliError, messageOf } from '../errors.ts';
@@ -11,21 +12,6 @@ const EXIT_CODES = { note: 0, warning: 1, critical: 2 };
 const EXIT_UNKNOWN = 3;
 /** Nodes that are named before a finding that they share. */
 const MAX_NAMED_NODES = 10;
-
-interface Finding {
-  readonly Severity: keyof typeof EXIT_CODES;
-  readonly Check: string;
-  readonly Node: string;
-  readonly Problem: string;
-  readonly Command: string;
-  readonly Otherwise?: readonly string[];
-}
-
-interface Report {
-  readonly Scope: 'cluster' | 'node';
-  readonly ExaminedNodes: number;
-  readonly Findings: readonly Finding[];
-}
 
 export const command = defineCommand({
   usage: 'doctor [OPTIONS]',
@@ -41,14 +27,9 @@ export const command = defineCommand({
     const progress = (text: string) => stderr.isTTY && stderr.write(Buffer.from(`${text.padEnd(12)}\r`));
     progress('Examining...');
     const report = await ask(api).finally(() => progress(''));
-    const code = report.Findings.reduce((worst, { Severity }) => Math.max(worst, EXIT_CODES[Severity]), 0);
+    const code = exitCodeOf(report);
     if (print === undefined) {
-      const width = (stdout.isTTY && stdout.columns) || Infinity;
-      const blocks = [
-        wrapped(`${STATUSES[code]}: ${summaryOf(report)}`, width),
-        ...findingBlocks(report, width),
-      ];
-      stdout.write(`${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`);
+      stdout.write(doctorText(report, (stdout.isTTY && stdout.columns) || Infinity));
     } else {
       print({ Status: STATUSES[code], ...report });
     }
@@ -56,9 +37,21 @@ export const command = defineCommand({
   },
 });
 
-async function ask(api: Client): Promise<Report> {
+export function doctorText(report: FindingList, width = Infinity): string {
+  const blocks = [
+    wrapped(`${STATUSES[exitCodeOf(report)]}: ${summaryOf(report)}`, width),
+    ...grouped(report.Findings).map((block) => blockLines(block, width)),
+  ];
+  return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+function exitCodeOf({ Findings }: FindingList): number {
+  return Findings.reduce((worst, { Severity }) => Math.max(worst, EXIT_CODES[Severity]), 0);
+}
+
+async function ask(api: Client): Promise<FindingList> {
   try {
-    return await api.post<Report>('/skein/doctor');
+    return await api.post<FindingList>('/skein/doctor');
   } catch (error) {
     const isOld = error instanceof ApiError && error.status === 404;
     const reason = isOld ? 'this daemon has no doctor: upgrade skeind' : messageOf(error);
@@ -66,7 +59,7 @@ async function ask(api: Client): Promise<Report> {
   }
 }
 
-function summaryOf({ Scope, ExaminedNodes, Findings }: Report): string {
+function summaryOf({ Scope, ExaminedNodes, Findings }: FindingList): string {
   const counts = ['critical', 'warning', 'note'].flatMap((severity) => {
     const { length } = grouped(Findings).filter(({ finding }) => finding.Severity === severity);
     return length === 0 ? [] : [`${length} ${severity}${length === 1 || severity === 'critical' ? '' : 's'}`];
@@ -78,30 +71,39 @@ function summaryOf({ Scope, ExaminedNodes, Findings }: Report): string {
   return `${counts.join(', ') || 'nothing found'}. Examined ${scope}.`;
 }
 
+interface Block {
+  readonly finding: FindingJson;
+  readonly nodes: Set<string>;
+  readonly titles: Set<string>;
+}
+
 /** Nodes with the same finding share a block, which counts once. */
-function grouped(findings: readonly Finding[]) {
-  const groups = new Map<string, { readonly finding: Finding; readonly nodes: string[] }>();
+function grouped(findings: readonly FindingJson[]): readonly Block[] {
+  const blocks = new Map<string, Block>();
   for (const finding of findings) {
-    const key = JSON.stringify({ ...finding, Node: '' });
-    const group = groups.get(key) ?? { finding, nodes: [] };
-    group.nodes.push(finding.Node);
-    groups.set(key, group);
+    const { Severity, Check, Problem, Command, Otherwise } = finding;
+    const key = JSON.stringify([Severity, Check, Problem, Command, Otherwise]);
+    const block = blocks.get(key) ?? { finding, nodes: new Set(), titles: new Set() };
+    block.nodes.add(finding.Node);
+    // A daemon before 1.3.0 sends no title.
+    if (finding.Title) {
+      block.titles.add(finding.Title);
+    }
+    blocks.set(key, block);
   }
-  return [...groups.values()];
+  return [...blocks.values()];
 }
 
 /** Commands are not wrapped, so that they can be copied. */
-function findingBlocks({ Findings }: Report, width: number): readonly (readonly string[])[] {
-  return grouped(Findings).map(
-    ({ finding: { Severity, Check, Node, Problem, Command, Otherwise = [] }, nodes }) => {
-      const more = nodes.length > MAX_NAMED_NODES ? ` and ${nodes.length - MAX_NAMED_NODES} more` : '';
-      const where = Node === '' ? '' : ` on ${nodes.slice(0, MAX_NAMED_NODES).join(', ')}${more}`;
-      return [
-        ...wrapped(`${Severity}: ${Check}${where}`, width),
-        ...wrapped(Problem, width, '  '),
-        `  Run${Node === '' ? '' : ' there'}: ${printable(Command)}`,
-        ...Otherwise.map((line) => `  Or run: ${printable(line)}`),
-      ];
-    },
-  );
+function blockLines({ finding, nodes, titles }: Block, width: number): readonly string[] {
+  const { Severity, Check, Node, Problem, Command, Otherwise = [] } = finding;
+  const more = nodes.size > MAX_NAMED_NODES ? ` and ${nodes.size - MAX_NAMED_NODES} more` : '';
+  const where = Node === '' ? '' : ` on ${[...nodes].slice(0, MAX_NAMED_NODES).join(', ')}${more}`;
+  return [
+    ...wrapped(`${Severity}: ${Check}${where}`, width),
+    ...[...titles].slice(0, MAX_NAMED_NODES).flatMap((title) => wrapped(title, width, '  ')),
+    ...wrapped(Problem, width, '  '),
+    `  Run${Node === '' ? '' : ' there'}: ${printable(Command)}`,
+    ...Otherwise.map((line) => `  Or run: ${printable(line)}`),
+  ];
 }

@@ -10,6 +10,7 @@ import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
+import type { FindingService } from '../../shared/protocol/findings.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import type { DataHome } from '../../shared/protocol/data.ts';
@@ -96,6 +97,7 @@ export interface NodeBackend {
   backup(): Pick<BackupService, 'create'>;
   access(): AccessService;
   alerts(): AlertService;
+  findings(): FindingService;
   overview(): OverviewService;
   imageCatalog(): Pick<ImageCatalogService, 'find' | 'listLone'>;
   managerState(): Promise<ManagerState>;

@@ -28,19 +28,7 @@ const CONNECT_MS = 2_000;
 
 export interface ExamineDependencies {
   readonly clock: Clock;
-  readonly node: Pick<
-    SwarmNode,
-    | 'status'
-    | 'standing'
-    | 'checkNetworks'
-    | 'control'
-    | 'openChannel'
-    | 'backup'
-    | 'overview'
-    | 'alerts'
-    | 'access'
-    | 'imageCatalog'
-  >;
+  readonly node: Pick<SwarmNode, 'status' | 'standing' | 'checkNetworks' | 'control' | 'findings'>;
   readonly images: Pick<ImageStore, 'find'>;
   readonly missingParts: () => readonly HostPart[];
   readonly dockerSettings: () => Promise<DockerSettings>;

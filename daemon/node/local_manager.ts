@@ -9,6 +9,7 @@ import { backupMethods } from '../../shared/wire/methods/backup.ts';
 import { channelMethods } from '../../shared/wire/methods/channels.ts';
 import { controlMethods } from '../../shared/wire/methods/control.ts';
 import { figureMethods, managerMetricsMethods } from '../../shared/wire/methods/figures.ts';
+import { findingMethods } from '../../shared/wire/methods/findings.ts';
 import { imageCatalogMethods } from '../../shared/wire/methods/images.ts';
 import { logMethods } from '../../shared/wire/methods/logs.ts';
 import { managerMethods } from '../../shared/wire/methods/manager.ts';
@@ -30,6 +31,7 @@ export function connectLocalManager(clock: Clock, socket: string): LocalManager 
     access: client(accessMethods, connection),
     accessFeed: client(accessFeedMethods, connection),
     alerts: client(alertMethods, connection),
+    findings: client(findingMethods, connection),
     overview: client(overviewMethods, connection),
     membership: client(raftMembershipMethods, connection),
     getState: (context) => manager.getState(context),

@@ -15,6 +15,7 @@ import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { AccessFeedService, AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
+import type { FindingService } from '../../shared/protocol/findings.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
@@ -39,6 +40,7 @@ export interface LocalManager {
   readonly access: AccessService;
   readonly accessFeed: AccessFeedService;
   readonly alerts: AlertService;
+  readonly findings: FindingService;
   readonly overview: OverviewService;
   readonly membership: RaftMembershipService;
   getState(context: CallContext): Promise<ManagerState>;

@@ -15,6 +15,7 @@ import type { ImageCatalogService } from '../../shared/protocol/images.ts';
 import type { LogService } from '../../shared/protocol/logs.ts';
 import type { AccessService } from '../../shared/protocol/access.ts';
 import type { AlertService } from '../../shared/protocol/alerts.ts';
+import type { FindingService } from '../../shared/protocol/findings.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
 import type { ManagerConfig } from '../../shared/protocol/manager_process.ts';
 import type { DataHome } from '../../shared/protocol/data.ts';
@@ -249,6 +250,10 @@ export class SwarmNode implements NodeBackend, Startable {
 
   alerts(): AlertService {
     return this.localManager().alerts;
+  }
+
+  findings(): FindingService {
+    return this.localManager().findings;
   }
 
   overview(): OverviewService {

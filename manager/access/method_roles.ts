@@ -14,6 +14,7 @@ const VIEW = {
     GetOperation ListStacks GetStack GetRollout ListServices GetService ListTasks StreamTasks GetTask ExplainTask ListNetworks
     GetNetwork ListSecrets GetSecret ListConfigs GetConfig`,
   Figures: 'Read',
+  Findings: 'List',
   ImageCatalog: 'Find ListLone',
   Logs: 'Subscribe',
   Manager: 'GetState',

@@ -1,7 +1,7 @@
 // The JSON of the leader's one list of findings. A reader shows it, and judges nothing by itself.
 //
-// `GET /skein/findings` is for readers that poll, such as `top` and the web page. It is cheap, its list is some seconds old
-// at most, and it needs the role `view`. It fails while there is no leader, and with 404 at a daemon before 1.3.0.
+// `GET /skein/findings` is for readers that poll, such as `top` and the web page. It is cheap, its list is about 20 seconds
+// old at most, and it needs the role `view`. It fails while there is no leader, and with 404 at a daemon before 1.3.0.
 // Then nothing is known, and a reader must say that instead of "no faults".
 // `POST /skein/doctor` gives the same form after a fresh look at every node.
 import type { SubjectJson } from './alerts.ts';

@@ -39,7 +39,7 @@ const TWINS_CALM_MS = 60_000;
 
 export interface ClusterState {
   readonly nodes: readonly Node[];
-  /** The node whose skeind makes the report. */
+  /** The node whose skeind has asked for the report. */
   readonly answeringNodeId?: string | undefined;
   readonly services: readonly Service[];
   /** With those that have ended. */
@@ -275,10 +275,10 @@ function checkMemory({ nodes, tasks }: ClusterState): readonly Finding[] {
  * The images that a drained node may need when it is active again. It has missed every update since its drain.
  * No registry has a pinned image, so nobody can pull it: other nodes send it.
  */
-export function imagesFor(node: Node, services: readonly Service[]): readonly string[] {
+export function imagesFor(node: Node, services: Iterable<Service>): readonly string[] {
   const allowed =
     node.spec.availability === 'drain'
-      ? services.filter(({ spec }) => placementAllows(spec.task.placement, node))
+      ? [...services].filter(({ spec }) => placementAllows(spec.task.placement, node))
       : [];
   const pulled = allowed
     .map(({ spec }) => spec.task.container)

@@ -7,7 +7,7 @@ import { shellWord } from '../text.ts';
 import type { Finding } from './finding.ts';
 
 /** False for a release that says nothing about the one before it. */
-export function hasOutcome({ state }: Release): boolean {
+function hasOutcome({ state }: Release): boolean {
   return state !== 'deploying' && state !== 'interrupted';
 }
 

@@ -8,6 +8,7 @@ import type { ProtoGrpcType as Control } from './generated/control.ts';
 import type { ProtoGrpcType as Dispatcher } from './generated/dispatcher.ts';
 import type { ProtoGrpcType as Empty } from './generated/empty.ts';
 import type { ProtoGrpcType as Figures } from './generated/figures.ts';
+import type { ProtoGrpcType as Findings } from './generated/findings.ts';
 import type { ProtoGrpcType as History } from './generated/history.ts';
 import type { ProtoGrpcType as Images } from './generated/images.ts';
 import type { ProtoGrpcType as Logs } from './generated/logs.ts';
@@ -31,6 +32,7 @@ interface Types {
       Package<Dispatcher> &
       Package<Empty> &
       Package<Figures> &
+      Package<Findings> &
       Package<History> &
       Package<Images> &
       Package<Logs> &

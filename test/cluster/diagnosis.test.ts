@@ -63,7 +63,9 @@ test('the leader reaches the channels of alerts, the doctor names one that fails
     expect.stringContaining('Muted node h2'),
     expect.stringMatching(/Channel mail works.*channel wrong fails: .* status 404.*exit 1/s),
     expect.stringMatching(/wrong +slack +\d+ +began to fail.*MUTED.*node h2/s),
-    expect.stringMatching(/warning: alerts\n +Channel wrong has failed.*skein alert test wrong/s),
+    expect.stringMatching(
+      /warning: alerts\n +channel wrong takes no alerts\n +Channel wrong has failed.*skein alert test wrong/s,
+    ),
     expect.stringContaining('Nothing is muted'),
   ]);
   expect(mail.got.flatMap(({ headers }) => headers)).toContain('Subject: [skein] Test: channel mail works');
@@ -137,7 +139,7 @@ test('the doctor of a worker finds the closed port of its manager', async () => 
   await drop('h1', 'tcp dport 2377 tcp flags == syn');
   await says(
     'doctor',
-    ['this node only', `ports on ${addressOf('h1')}\n  2377/tcp does not answer h2`],
+    ['this node only', `ports on ${addressOf('h1')}\n`, '\n  2377/tcp does not answer h2'],
     'h2',
   );
 });
@@ -153,8 +155,8 @@ test('the doctor finds a wrong clock, a closed tunnel and an even number of mana
   await says(
     'doctor',
     [
-      'clocks on h3\n  The clock is 10 minutes ahead',
-      'ports on h2\n  4789/udp does not answer h1, h3',
+      'clocks on h3\n  node h3 has a wrong clock\n  The clock is 10 minutes ahead',
+      'ports on h2\n  node h2 has trouble with the network\n  4789/udp does not answer h1, h3',
       'skein node promote h3\n',
     ],
     'h2',

@@ -122,6 +122,7 @@ const DOORS: Readonly<Record<string, Readonly<Record<string, readonly Member[]>>
   Elections: { Watch: NODES },
   FigureReports: { Report: NODES },
   Figures: { Read: MANAGERS },
+  Findings: { List: MANAGERS, Examine: MANAGERS },
   History: { List: MANAGERS, Read: MANAGERS },
   ImageCatalog: { Report: NODES, Review: NODES, Locate: NODES, Find: MANAGERS, ListLone: MANAGERS },
   ImageRelay: { Fetch: NODES },

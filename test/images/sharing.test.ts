@@ -1,6 +1,6 @@
 // Whom a node and the leader believe about images, and what a node keeps.
 import { describe, expect, it } from 'vitest';
-import { pullableFilter } from '../../daemon/doctor/pullable_images.ts';
+import { pullableFilter } from '../../manager/watch/findings/pullable_images.ts';
 import { ImageRelay } from '../../manager/images/relay.ts';
 import { SkeinError } from '../../shared/errors.ts';
 import { fetchImageRequest } from '../../shared/wire/calls/images.ts';

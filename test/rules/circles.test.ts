@@ -39,9 +39,9 @@ describe('imports', () => {
     expect(circles(files)).toEqual([]);
   });
 
-  it('form no circle of folders through the wing for data', () => {
+  it('form no circle of folders through the wings for data and for watching', () => {
     const files = readSources().filter(({ path }) => /^manager\/(?!.*(?:\.test\.ts|\/test\/))/.test(path));
-    expect(circles(files, folderOf).filter((chain) => chain.includes('manager/data/'))).toEqual([]);
+    expect(circles(files, folderOf).filter((chain) => /manager\/(?:data|watch)\//.test(chain))).toEqual([]);
   });
 
   it('would be found in a circle of folders', () => {

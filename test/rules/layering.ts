@@ -54,6 +54,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/protocol': [
     'shared/api/backups.ts',
     'shared/api/domain_list.ts',
+    'shared/api/findings.ts',
     'shared/api/history.ts',
     'shared/model',
     ...GROUND,
@@ -62,6 +63,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'shared/rpc': ['shared/model', 'shared/protocol', 'shared/identity', ...GROUND],
   'shared/wire': [
     'shared/api/access.ts',
+    'shared/api/findings.ts',
     'shared/api/port_address.ts',
     'shared/json_fields.ts',
     'shared/model',
@@ -200,7 +202,6 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'shared',
     'manager/certificates/bundle.ts',
     'manager/control',
-    'manager/watch/findings',
     'manager/raft/api.ts',
     'manager/store',
   ],

@@ -40,6 +40,7 @@ async function scene(seed: number, managers: number, workers: number) {
       await clock.sleep(ANSWER_MS, signal);
     },
     loneImages: async () => [],
+    findImage: async () => ({ claims: [] }),
     askFacts: async () => soundFacts(clock.now()),
     memory: { read: async () => files.get(nodeId), write: async (outage) => void files.set(nodeId, outage) },
   });

@@ -47,6 +47,7 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'GET /skein/figures/history': view('cluster'),
   'GET /skein/history': view('cluster'),
   'GET /skein/overview': view('cluster', 'route'),
+  'GET /skein/findings': view('cluster'),
   'POST /skein/doctor': view('cluster'),
   'POST /skein/doctor/facts': ADMIN,
 

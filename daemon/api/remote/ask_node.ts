@@ -5,7 +5,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import { Fields } from '../../../shared/json_fields.ts';
 import type { Labels } from '../../../shared/model/meta.ts';
 
-/** The doctor's facts, or a full list of sizes, take half of this. */
+/** A full list of sizes takes half of this. */
 const MAX_ANSWER_BYTES = 256 * 1024;
 
 /**

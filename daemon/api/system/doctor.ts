@@ -1,7 +1,8 @@
 // /skein/doctor says what is wrong or will be. /skein/doctor/facts is how a manager asks each node. Both are posted,
-// because they send probes and repair networks as /skein/network/check does.
+// because they send probes and repair networks as /skein/network/check does. /skein/findings gives the list as the leader has it.
 import type { FastifyInstance } from 'fastify';
 import type { Doctor } from '../../doctor/doctor.ts';
+import type { ClusterBackend } from '../backend.ts';
 import { body, callContext } from '../request.ts';
 
 export interface DoctorBackend {
@@ -9,22 +10,11 @@ export interface DoctorBackend {
   doctor(): Promise<Doctor>;
 }
 
-export function doctorRoutes(app: FastifyInstance, backend: DoctorBackend): void {
+export function doctorRoutes(app: FastifyInstance, backend: DoctorBackend & ClusterBackend): void {
+  app.get('/skein/findings', async (_request, reply) => backend.node.findings().list(callContext(reply)));
   app.post('/skein/doctor', async (_request, reply) => {
     const { signal } = callContext(reply);
-    const { scope, examinedNodes, findings } = await (await backend.doctor()).report(signal);
-    return {
-      Scope: scope,
-      ExaminedNodes: examinedNodes,
-      Findings: findings.map(({ severity, check, node, problem, command, otherwise }) => ({
-        Severity: severity,
-        Check: check,
-        Node: node,
-        Problem: problem,
-        Command: command,
-        ...(otherwise?.length && { Otherwise: otherwise }),
-      })),
-    };
+    return (await backend.doctor()).report(signal);
   });
   app.post('/skein/doctor/facts', async (request) => {
     const fields = body(request, 'FactsRequest');

@@ -12,6 +12,7 @@ import { memoryStore } from '../../../test/support/memory_store.ts';
 import { cluster, config, node, service, serviceSpec } from '../../../test/support/objects.ts';
 import { soundFacts } from '../../../test/support/sound_facts.ts';
 import { VirtualClock } from '../../../test/support/virtual_clock.ts';
+import { FindingKeeper } from '../findings/keeper.ts';
 import { type Happening, happeningsOf } from '../overview/happenings.ts';
 import { VolumePlaces } from '../../store/volume_places.ts';
 import type { Letter, Send } from './channels/api.ts';
@@ -65,14 +66,13 @@ async function scene(...channels: readonly string[]) {
     }
     world.letters.push([name, letter]);
   };
-  const watcher = new AlertWatcher({
+  const findings = new FindingKeeper({
     store,
     clock,
-    log: silentLogger,
     volumes: new VolumePlaces(),
     loneImages: async () => [],
-    send,
-    askFacts: async (nodeId, skipsLinks, signal) => {
+    findImage: async () => ({ claims: [] }),
+    askFacts: async (nodeId, { skipsLinks }, signal) => {
       world.questions.push(`${nodeId}${skipsLinks ? '' : ' links'}`);
       const over = nodeId === 'h2' ? world.factsOfH2() : {};
       return over === 'hanging'
@@ -80,6 +80,7 @@ async function scene(...channels: readonly string[]) {
         : { ...soundFacts(clock.now(), nodeId === 'h1' ? world.freeOnH1 : undefined), ...over };
     },
   });
+  const watcher = new AlertWatcher({ store, clock, log: silentLogger, send, findings });
   await watcher.start();
   onTestFinished(() => watcher.stop());
   const calls = new AlertCalls({ store, raft: { readBarrier: async () => undefined }, send });

@@ -3,10 +3,18 @@ import type { Duplex } from 'node:stream';
 import { type NodeFacts, readNodeFacts } from '../../../shared/doctor/facts.ts';
 import { postToNode } from '../../channels/node_calls.ts';
 
+export interface FactsQuestion {
+  /** The node tests neither ports nor networks. */
+  readonly skipsLinks: boolean;
+  /** The node says which of these it lacks. */
+  readonly images: readonly string[];
+}
+
 export async function askFacts(
   channel: Duplex,
-  skipsLinks: boolean,
+  { skipsLinks, images }: FactsQuestion,
   signal: AbortSignal,
 ): Promise<NodeFacts> {
-  return readNodeFacts(await postToNode(channel, '/skein/doctor/facts', { SkipLinks: skipsLinks }, signal));
+  const question = { SkipLinks: skipsLinks, Images: images };
+  return readNodeFacts(await postToNode(channel, '/skein/doctor/facts', question, signal));
 }

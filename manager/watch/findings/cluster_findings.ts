@@ -5,6 +5,8 @@ import type { Clock } from '../../../shared/clock.ts';
 import { checkCluster } from '../../../shared/doctor/cluster_checks.ts';
 import { grantsAmong } from '../../../shared/model/access.ts';
 import type { Finding } from '../../../shared/doctor/finding.ts';
+import type { Id } from '../../../shared/model/meta.ts';
+import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { DataCopy } from '../../../shared/protocol/data.ts';
 import type { LoneImage } from '../../../shared/protocol/images.ts';
 import { withAdvice } from '../../data/advice/advised_copies.ts';
@@ -17,12 +19,15 @@ import { allReleases } from '../../stacks/release_configs.ts';
 import type { Store } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
 import { channelViews } from '../alerts/records.ts';
+import { orNone } from './earlier_leader.ts';
 
 export interface ClusterFindingsDependencies {
   readonly store: Store;
   readonly clock: Clock;
   readonly volumes: VolumePlaces;
-  readonly loneImages: () => Promise<readonly LoneImage[]>;
+  readonly loneImages: (signal: AbortSignal) => Promise<readonly LoneImage[]>;
+  /** For a manager that does not lead, because nodes report their volumes only to the leader. */
+  readonly leader?: Pick<ControlService, 'listData' | 'listMirrors'>;
 }
 
 export interface ClusterFindings {
@@ -31,20 +36,21 @@ export interface ClusterFindings {
 }
 
 export async function clusterFindings(
-  { store, clock, volumes, loneImages }: ClusterFindingsDependencies,
+  dependencies: ClusterFindingsDependencies,
   signal: AbortSignal,
+  answeringNodeId?: Id,
 ): Promise<ClusterFindings> {
-  const sources = { view: store.view, places: volumes, now: store.now() };
-  const found = await inSlices(clock, inventory(sources, undefined), signal);
-  const { copies } = await inSlices(clock, withAdvice(sources, found), signal);
+  const { store, clock, volumes, loneImages } = dependencies;
+  const { copies, mirrors } = await reportedData(dependencies, signal);
   const domains = await inSlices(clock, listDomains(store.view, store.now()), signal);
   const services = [...store.view.all('service')];
   const withNote = dataNoter(store.view, volumes, store.now());
   const tasks = await inSlices(clock, mapped(store.scan('task', {}), withNote), signal);
-  const lone = await loneImages();
+  const lone = await loneImages(signal);
   const { view } = store;
   const cluster = {
     nodes: [...view.all('node')],
+    answeringNodeId,
     services,
     tasks,
     copies,
@@ -52,11 +58,26 @@ export async function clusterFindings(
     domains: oneDomainEach(domains),
     releases: allReleases(view),
     loneImages: lone,
-    mirrors: listMirrors({ view, places: volumes }),
+    mirrors,
     channels: channelViews(view),
     grants: grantsAmong(view.all('access')),
   };
   return { findings: checkCluster(cluster, store.now()), copies };
+}
+
+async function reportedData(
+  { store, clock, volumes, leader }: ClusterFindingsDependencies,
+  signal: AbortSignal,
+) {
+  if (leader !== undefined) {
+    const context = { peer: { kind: 'local' }, signal } as const;
+    const { copies } = await leader.listData({ node: '' }, context).catch(orNone({ copies: [] }));
+    return { copies, mirrors: await leader.listMirrors(context).catch(orNone([])) };
+  }
+  const sources = { view: store.view, places: volumes, now: store.now() };
+  const found = await inSlices(clock, inventory(sources, undefined), signal);
+  const { copies } = await inSlices(clock, withAdvice(sources, found), signal);
+  return { copies, mirrors: listMirrors({ view: store.view, places: volumes }) };
 }
 
 /** The list merges faults with equal texts. Texts change, so a merged fault has no stable identity. */

@@ -1,12 +1,15 @@
 // The metrics of a manager, which its daemon adds to `/metrics`. It counts the work of the control loops from their
 // commits, so the loops know nothing of metrics.
 import { inSlices } from '../../../shared/async/slices.ts';
+import { withTimeLimit } from '../../../shared/async/time_limit.ts';
+import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { metric, seriesBy, tallyMetrics } from '../../../shared/metrics/exposition.ts';
 import { ProcessMetrics } from '../../../shared/metrics/process_metrics.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import type { ManagerMetricsService } from '../../../shared/protocol/figures.ts';
+import type { FindingService } from '../../../shared/protocol/findings.ts';
 import type { Dispatcher } from '../../dispatcher/dispatcher.ts';
 import { listMirrors } from '../../data/mirrors/overview.ts';
 import type { RaftStatus } from '../../raft/api.ts';
@@ -16,15 +19,19 @@ import type { VolumePlaces } from '../../store/volume_places.ts';
 import { clusterMetrics } from './cluster_metrics.ts';
 import { backupMetrics } from './backup_metrics.ts';
 import { certificateMetrics } from './certificate_metrics.ts';
+import { findingMetrics } from './finding_metrics.ts';
 import { mirrorMetrics } from './mirror_metrics.ts';
 
 const TABLES = ['node', 'service', 'task', 'network', 'secret', 'config'] as const;
+/** The daemon waits three seconds for all metrics of its manager, ms. */
+const FINDINGS_MS = 2_000;
 
 export interface ManagerMetricsDependencies {
   readonly clock: Clock;
   readonly store: ReplicatedStore;
   readonly volumes: VolumePlaces;
   readonly dispatcher: Pick<Dispatcher, 'sessions'>;
+  readonly findings: Pick<FindingService, 'list'>;
   readonly raftStatus: () => RaftStatus;
   readonly isLeader: () => boolean;
 }
@@ -60,6 +67,7 @@ export class ManagerMetrics implements ManagerMetricsService {
     const { placed, waitedMs, lostNodes } = this.counts;
     const objects = Object.fromEntries(TABLES.map((table) => [table, store.view.count(table)]));
     const queued = [...dispatcher.sessions.values()].reduce((sum, { queue }) => sum + queue.size, 0);
+    const findings = isLeader() ? this.readFindings() : '';
     return [
       this.process.read(),
       raftMetrics(raftStatus()),
@@ -74,7 +82,16 @@ export class ManagerMetrics implements ManagerMetricsService {
       isLeader() ? await inSlices(clock, backupMetrics(store.view, clock.now())) : '',
       isLeader() ? await inSlices(clock, certificateMetrics(store.view)) : '',
       isLeader() ? mirrorMetrics(listMirrors({ view: store.view, places: volumes })) : '',
+      await findings,
     ].join('');
+  }
+
+  /** A list that fails or is late must not hide the other metrics. A late one goes on, and serves the next scrape. */
+  private async readFindings(): Promise<string> {
+    const { clock, findings } = this.dependencies;
+    const list = findings.list({ peer: { kind: 'local' }, signal: new AbortController().signal });
+    const inTime = withTimeLimit({ clock, limitMs: FINDINGS_MS }, (signal) => untilAborted(list, signal));
+    return findingMetrics(await inTime.catch(() => undefined));
   }
 
   private count({ changes, time }: Commit): void {

@@ -16,6 +16,7 @@ import { dispatcherMethods } from './dispatcher.ts';
 import { electionMethods } from './elections.ts';
 import { figureMethods, figureReportMethods, managerMetricsMethods } from './figures.ts';
 import { dataCatalogMethods } from './data.ts';
+import { findingMethods } from './findings.ts';
 import { historyMethods } from './history.ts';
 import { imageCatalogMethods, imageRelayMethods } from './images.ts';
 import { logMethods } from './logs.ts';
@@ -37,6 +38,7 @@ const TABLES = {
   FigureReports: figureReportMethods,
   Figures: figureMethods,
   DataCatalog: dataCatalogMethods,
+  Findings: findingMethods,
   History: historyMethods,
   ImageCatalog: imageCatalogMethods,
   ImageRelay: imageRelayMethods,
@@ -68,6 +70,7 @@ const declared = loadSync(
     'control.proto',
     'dispatcher.proto',
     'figures.proto',
+    'findings.proto',
     'history.proto',
     'images.proto',
     'logs.proto',

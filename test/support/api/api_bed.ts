@@ -33,6 +33,7 @@ import type { GrantSpec } from '../../../shared/model/access.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { AccessService } from '../../../shared/protocol/access.ts';
 import type { AlertService } from '../../../shared/protocol/alerts.ts';
+import type { FindingService } from '../../../shared/protocol/findings.ts';
 import type { OverviewService } from '../../../shared/protocol/overview.ts';
 import type { DataHome } from '../../../shared/protocol/data.ts';
 import { AsyncQueue } from '../../../shared/async/queue.ts';
@@ -128,6 +129,10 @@ export class SimulatedNode implements NodeBackend {
   }
 
   alerts(): AlertService {
+    throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
+  }
+
+  findings(): FindingService {
     throw new SkeinError('unavailable', 'not-a-manager', 'this bed has no manager process');
   }
 

@@ -1,5 +1,5 @@
 // The images of this node as the cluster sees them: where they came from, and their parts for other nodes. It only reads.
-import { fullName, parseNameIfValid, withDefaultTag } from '../../../shared/image_reference.ts';
+import { tagOf } from '../../../shared/image_reference.ts';
 import type { ImageName, KeptImage } from '../../../shared/model/image.ts';
 import { CONTENTS, MAX_KEPT_NAME } from '../../../shared/protocol/images.ts';
 import { compressZstd } from '../../kernel/compressor.ts';
@@ -16,12 +16,6 @@ const NAMES_MAX = 1_000;
 export interface InventoryDependencies {
   readonly content: ContentStore;
   readonly records: ImageRecords;
-}
-
-/** The full form of a name with a tag. Undefined for ids, digests and invalid names. */
-export function tagOf(text: string): string | undefined {
-  const name = parseNameIfValid(text);
-  return name === undefined || name.digest !== '' ? undefined : fullName(withDefaultTag(name));
 }
 
 export class Inventory {

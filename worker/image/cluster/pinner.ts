@@ -1,7 +1,7 @@
 // Pins the spec of a service to the image that its name means in the cluster. Runs on the manager that got the request, because
 // it may have to ask a registry. pin_choice.ts decides.
 import { SkeinError } from '../../../shared/errors.ts';
-import { DOCKER_HUB, parseReference } from '../../../shared/image_reference.ts';
+import { DOCKER_HUB, parseReference, tagOf } from '../../../shared/image_reference.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { type ImagePin, pinOf } from '../../../shared/model/image.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -9,7 +9,6 @@ import type { ServiceSpec } from '../../../shared/model/service.ts';
 import type { ImageCatalogService, ImageClaims } from '../../../shared/protocol/images.ts';
 import type { LocalImageStore } from '../local_store.ts';
 import { parseRegistryAuth } from '../registry_auth.ts';
-import { tagOf } from './inventory.ts';
 import { isEarlierLeader, ownCall } from './leader_link.ts';
 import { asksAnew, choosePin, withOwnImages } from './pin_choice.ts';
 

@@ -3,14 +3,13 @@
 import { bytesText } from '../../../shared/formats/amount_text.ts';
 import { SharedWork } from '../../../shared/async/shared_work.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { isImageId, parseNameIfValid } from '../../../shared/image_reference.ts';
+import { isImageId, parseNameIfValid, tagOf } from '../../../shared/image_reference.ts';
 import type { ImagePin } from '../../../shared/model/image.ts';
 import type { WantedImage } from '../../../shared/protocol/images.ts';
 import type { EnsureOptions, LocalImage } from '../api.ts';
 import type { LocalImageStore } from '../local_store.ts';
 import { localPlatform } from '../platform.ts';
 import { Fetcher, type FetcherDependencies, type FetchProgress } from './fetcher.ts';
-import { tagOf } from './inventory.ts';
 
 /** Each report of progress is a write of the managers. Small images arrive before the first one. */
 const FIRST_PROGRESS_MS = 300;

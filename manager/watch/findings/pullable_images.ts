@@ -1,8 +1,7 @@
 // Tells the images that a pull can bring from those that only the cluster's nodes have. A spec does not show this, because
 // an image's id looks like a registry's digest.
-import { isImageId, parseNameIfValid } from '../../shared/image_reference.ts';
-import type { ImageClaims } from '../../shared/protocol/images.ts';
-import { tagOf } from '../../worker/image/cluster/inventory.ts';
+import { isImageId, parseNameIfValid, tagOf } from '../../../shared/image_reference.ts';
+import type { ImageClaims } from '../../../shared/protocol/images.ts';
 
 /**
  * @param find asks the leader's catalog, once for each image. Undefined: it gave no answer.

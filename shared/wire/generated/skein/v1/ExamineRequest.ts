@@ -1,0 +1,10 @@
+// Original file: proto/findings.proto
+
+
+export interface ExamineRequest {
+  'askerId'?: (string);
+}
+
+export interface ExamineRequest__Output {
+  'askerId': (string);
+}
