@@ -1,5 +1,6 @@
 // Reads from a task's spec which volumes and folders it mounts, and how. It knows neither nodes nor homes. Pure.
 import { SkeinError } from './errors.ts';
+import { memoOfFew } from './memo.ts';
 import type { Mount } from './model/container.ts';
 import type { Labels } from './model/meta.ts';
 import { isSystemPath } from './model/volumes/storage.ts';
@@ -13,6 +14,8 @@ import { expandText } from './task_template.ts';
 const ANY_NODE = { id: '', hostname: '', os: '', architecture: '' };
 /** Levels of a path that are compared with other paths. */
 const MAX_NESTING = 16;
+/** Tasks whose uses are remembered. The rules ask again for each piece of a task's data. */
+const MAX_REMEMBERED = 1_000;
 const NO_USES: readonly DataUse[] = [];
 
 export interface DataSource {
@@ -55,12 +58,12 @@ export function sourceOf(mount: Mount): DataSource | undefined {
 
 /** One entry for each name. */
 export function dataUses(task: Task): readonly DataUse[] {
-  const { mounts } = containerSpecOf(task);
-  if (mounts.length === 0) {
-    return NO_USES;
-  }
+  return containerSpecOf(task).mounts.length === 0 ? NO_USES : usesOfMounts(task);
+}
+
+const usesOfMounts = memoOfFew(MAX_REMEMBERED, (task: Task): readonly DataUse[] => {
   const uses = new Map<string, DataUse>();
-  for (const mount of mounts) {
+  for (const mount of containerSpecOf(task).mounts) {
     const source = sourceOf(mount);
     const name = source && nameFor(task, source.name);
     if (source === undefined || name === undefined || uses.get(name)?.isWritten) {
@@ -78,7 +81,7 @@ export function dataUses(task: Task): readonly DataUse[] {
     }
   }
   return [...uses.values()];
-}
+});
 
 /** The names of the data that the task writes, and that no label lets others write too. */
 export function unsharedWrites(task: Task): readonly string[] {

@@ -127,9 +127,11 @@ export function noteStart(on: HomeWriter, task: Task): void {
       leaveOthers(tx, task, name);
     }
   }
-  for (const name of isWanted ? writtenBy(tx, task) : []) {
-    // A replica that was placed while its service had several must not take the home with it.
-    if (copyOn(tx, name, task.nodeId) !== undefined ? !isAstray(on, task) : !hasHome(tx, name, task)) {
+  const written = isWanted ? writtenBy(tx, task) : [];
+  // A replica that was placed while its service had several must not take the home with it.
+  const isInPlace = written.length > 0 && !isAstray(on, task);
+  for (const name of written) {
+    if (copyOn(tx, name, task.nodeId) !== undefined ? isInPlace : !hasHome(tx, name, task)) {
       settle(on, task, name, 'started');
     }
   }
