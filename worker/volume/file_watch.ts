@@ -5,10 +5,11 @@ import type { Task } from '../../shared/model/task.ts';
 import type { NodeVolume } from '../../shared/model/volumes/node_volumes.ts';
 import { dataUses } from '../../shared/task_data.ts';
 import type { LocalVolume } from './api.ts';
-import { hasEntries } from './folder_facts.ts';
 
 /** Between two looks at empty data that a task writes. */
 const LOOK_MS = 1_000;
+/** A new task makes its first files within this time. Until then, "empty" would be outdated before the leader heard it. */
+const FIRST_FILES_MS = 2_000;
 
 interface WatchedData {
   readonly name: string;
@@ -16,15 +17,23 @@ interface WatchedData {
   readonly isWritten: boolean;
 }
 
+export interface FileWatchDependencies {
+  readonly clock: Clock;
+  readonly hasEntries: (path: string) => Promise<boolean>;
+  /** It is urgent if a task has written its first files, because the next deploy may leave them behind. */
+  readonly onChange: (isUrgent: boolean) => void;
+}
+
 export class FileWatch {
-  private readonly dependencies: { readonly clock: Clock; readonly onChange: () => void };
-  /** Undefined: the path cannot be read. */
+  private readonly dependencies: FileWatchDependencies;
+  /** Undefined: the path cannot be read, or its first task has only just begun. */
   private readonly found = new Map<string, boolean | undefined>();
+  private readonly firstWrittenAt = new Map<string, number>();
   private data: readonly WatchedData[] = [];
   private timer: Timer | undefined;
   private isLooking = false;
 
-  constructor(dependencies: FileWatch['dependencies']) {
+  constructor(dependencies: FileWatchDependencies) {
     this.dependencies = dependencies;
   }
 
@@ -57,6 +66,7 @@ export class FileWatch {
     const names = new Set(data.map(({ name }) => name));
     for (const name of [...this.found.keys()].filter((one) => !names.has(one))) {
       this.found.delete(name);
+      this.firstWrittenAt.delete(name);
     }
     void this.lookAt(data);
   }
@@ -67,12 +77,13 @@ export class FileWatch {
     }
     this.isLooking = true;
     this.timer?.cancel();
-    for (const { name, path } of data) {
+    for (const one of data) {
+      const { name, isWritten } = one;
       const before = this.found.get(name);
-      const hasFiles = await hasEntries(path).catch(() => undefined);
+      const hasFiles = await this.hasFiles(one);
       this.found.set(name, hasFiles);
       if (hasFiles !== before) {
-        this.dependencies.onChange();
+        this.dependencies.onChange(isWritten && hasFiles === true);
       }
     }
     this.isLooking = false;
@@ -81,5 +92,16 @@ export class FileWatch {
     if (due().length > 0) {
       this.timer = this.dependencies.clock.after(LOOK_MS, () => void this.lookAt(due()));
     }
+  }
+
+  private async hasFiles({ name, path, isWritten }: WatchedData): Promise<boolean | undefined> {
+    const { clock, hasEntries } = this.dependencies;
+    const since = this.firstWrittenAt.get(name) ?? clock.monotonic();
+    if (isWritten) {
+      this.firstWrittenAt.set(name, since);
+    }
+    const isTooEarly = isWritten && clock.monotonic() < since + FIRST_FILES_MS;
+    const hasFiles = await hasEntries(path).catch(() => undefined);
+    return hasFiles === false && isTooEarly ? undefined : hasFiles;
   }
 }

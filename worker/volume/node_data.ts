@@ -36,7 +36,7 @@ export interface NodeDataDependencies {
 
 export class NodeData {
   private readonly dependencies: NodeDataDependencies;
-  private readonly listeners = new Set<() => void>();
+  private readonly listeners = new Set<(isUrgent: boolean) => void>();
   private readonly found = new Map<string, Storage>();
   private readonly files: FileWatch;
   private isExamining = false;
@@ -44,7 +44,11 @@ export class NodeData {
 
   constructor(dependencies: NodeDataDependencies) {
     this.dependencies = dependencies;
-    this.files = new FileWatch({ clock: dependencies.clock, onChange: () => this.tellListeners() });
+    this.files = new FileWatch({
+      clock: dependencies.clock,
+      hasEntries,
+      onChange: (isUrgent) => this.tellListeners(isUrgent),
+    });
   }
 
   /** Folders first, then the volumes that were used last. */
@@ -145,9 +149,9 @@ export class NodeData {
     this.tellListeners();
   }
 
-  private tellListeners(): void {
+  private tellListeners(isUrgent = false): void {
     for (const listener of this.listeners) {
-      listener();
+      listener(isUrgent);
     }
   }
 }

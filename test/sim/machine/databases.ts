@@ -28,6 +28,14 @@ const PROGRAMS: Readonly<Record<string, { readonly command: string; readonly pro
 };
 const KINDS = Object.values(PROGRAMS).flatMap(({ process }) => serverKind([process]) ?? []);
 
+/** A server makes its own file as it starts. */
+export function hasFiles({ kept, data }: Pick<Machine, 'kept' | 'data'>, name: string): boolean {
+  const hasServer = [...kept.values()].some(
+    ({ task, alive }) => alive && dataUses(task).some((use) => use.name === name),
+  );
+  return hasServer || (data.visible.get(name)?.rows.length ?? 0) > 0;
+}
+
 export function simulateDatabases(
   { clock, log }: { readonly clock: Clock; readonly log: Logger },
   { kept, data }: Machine,
@@ -60,14 +68,9 @@ export function simulateDatabases(
       const process = kept.get(id)?.alive ? PROGRAMS[writerOf(id)?.program.image ?? '']?.process : undefined;
       return new Set([serverKind([process ?? '']) ?? []].flat());
     },
-    // A server makes its own file as it starts.
     contentOf: async (name) => {
-      const hasFiles =
-        hasRows(name) ||
-        [...kept.values()].some(
-          ({ task, alive }) => alive && dataUses(task).some((use) => use.name === name),
-        );
-      return { files: new Map(hasFiles ? KINDS.map((kind) => [kind, name]) : []), isEmpty: !hasFiles };
+      const isEmpty = !hasFiles({ kept, data }, name);
+      return { files: new Map(isEmpty ? [] : KINDS.map((kind) => [kind, name])), isEmpty };
     },
     identify: async (name) => ({ path: name, inode: name }),
     exists: async (name) => hasRows(name),

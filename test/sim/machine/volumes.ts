@@ -6,19 +6,21 @@ import type { NodeVolume, PathFinding } from '../../../shared/model/volumes/node
 import { isFolder, WAITS_FOR_DATA } from '../../../shared/model/volumes/volume.ts';
 import { dataUses } from '../../../shared/task_data.ts';
 import type { VolumeSource } from '../../../worker/agent/volume_teller.ts';
+import { FileWatch } from '../../../worker/volume/file_watch.ts';
 import { DataMarks } from '../../../worker/volume/marks/data_marks.ts';
 import { hasData, isKept } from '../../../worker/volume/marks/kept.ts';
 import { hides } from '../../../worker/volume/marks/volume_notes.ts';
 import type { ServerGuard } from '../../../worker/volume/databases/server_guard.ts';
 import type { DatabaseWatch } from '../../../worker/volume/databases/database_watch.ts';
 import type { Files } from './data_disk.ts';
-import { type Machine, simulateDatabases } from './databases.ts';
+import { hasFiles, type Machine, simulateDatabases } from './databases.ts';
 import { SimMarkStorage } from './mark_storage.ts';
 
 export class Volumes implements VolumeSource {
   readonly marks: DataMarks;
   readonly servers: ServerGuard;
   private readonly databases: DatabaseWatch;
+  private readonly files: FileWatch;
   private readonly machine: Machine;
   private changed = (_isUrgent?: boolean): void => undefined;
 
@@ -31,20 +33,24 @@ export class Volumes implements VolumeSource {
     if ([...machine.kept.values()].some(({ task }) => hasData(task))) {
       watch.wake();
     }
+    this.files = new FileWatch({
+      clock: dependencies.clock,
+      hasEntries: async (name) => hasFiles(machine, name),
+      onChange: (isUrgent) => this.changed(isUrgent),
+    });
     this.marks = new DataMarks({ ...dependencies, storage: new SimMarkStorage(machine.data) });
   }
 
   async dataVolumes(): Promise<readonly NodeVolume[]> {
     const verdictOn = await this.databases.verdicts();
-    return [...this.machine.data.visible]
-      .filter(([name]) => !isFolder(name) || this.usersOf(name).length > 0)
-      .map(([name, { rows }]) => ({
-        name,
-        createdAt: 0,
-        usedAt: 0,
-        hasFiles: rows.length > 0,
-        ...verdictOn((path) => path === name),
-      }));
+    const report = [...this.machine.data.visible.keys()]
+      .filter((name) => !isFolder(name) || this.usersOf(name).length > 0)
+      .map((name) => ({ name, createdAt: 0, usedAt: 0, ...verdictOn((path) => path === name) }));
+    return this.files.describe(
+      report,
+      [],
+      report.flatMap(({ name }) => this.usersOf(name)),
+    );
   }
 
   async findPath(path: string): Promise<PathFinding> {
@@ -60,7 +66,7 @@ export class Volumes implements VolumeSource {
 
   onChange(listener: () => void): () => void {
     this.changed = listener;
-    return () => undefined;
+    return () => this.files.stop();
   }
 
   noteChange(): void {
