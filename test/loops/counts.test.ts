@@ -53,7 +53,7 @@ describe('a home', () => {
     await pass(5 * RAISE_EVERY_MS);
     expect([trouble(), stored(), snapshot.mounted.get('data')?.count?.count]).toEqual(['older', [2], 1]);
     expect(nodes.loops.running('db').map(({ id }) => id)).not.toContain(task?.id);
-    expect(dataJobs(view())).toMatchObject([{ obstacle: expect.stringContaining('only an older copy') }]);
+    expect(dataJobs(view())).toMatchObject([{ obstacle: expect.stringContaining('lacks the last writes') }]);
     await nodes.boot('n1', sound);
     expect(trouble()).toBeUndefined();
   });

@@ -108,7 +108,7 @@ function returnText({ view, home }: Case, trouble: DataTrouble): string {
   const down = [...view.all('node')]
     .filter(({ id }) => isNodeAway(view, id))
     .map(({ id }) => siteOf(view, id).hostname);
-  return `bring back the disk or the node with the newer files${down.length === 0 ? '' : ` (down: ${listed(down)})`}`;
+  return `bring back the disk or the node with the files that were last written${down.length === 0 ? '' : ` (down: ${listed(down)})`}`;
 }
 
 /** For constraints that no node meets, because an earlier one names another node. Else empty. */

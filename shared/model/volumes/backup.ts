@@ -114,7 +114,7 @@ export function markText(mark: DataMark | undefined): string {
 export function unsavedText(trouble: DataTrouble): string {
   const fact = {
     missing: 'its data is missing',
-    older: 'the node has only an older copy',
+    older: 'the node has only a copy that lacks the last writes',
     other: 'the node has other data of that name',
   }[trouble];
   return `${fact}, so it is not saved`;

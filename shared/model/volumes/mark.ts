@@ -44,8 +44,8 @@ export interface NodeMark {
   readonly name: string;
   readonly mark: DataMark;
   /**
-   * `left`: the node was told that this copy is no home any more. `removed`: a person has deleted the volume.
-   * `other`: the folder of an earlier generation hides it.
+   * `left`: the node was told that this copy is no home any more, or that its counter is behind.
+   * `removed`: a person has deleted the volume. `other`: the folder of an earlier generation hides it.
    */
   readonly state: 'current' | 'left' | 'removed' | 'missing' | 'other';
   /** See `MarkCount`. 0 if the disk has none, or is missing. Nodes before 1.3.0 report none. */

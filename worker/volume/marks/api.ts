@@ -20,6 +20,11 @@ export interface DataNote {
   readonly trouble?: 'missing' | 'other';
 }
 
+export interface DiskCount extends MarkCount {
+  /** A store has had a higher counter, so this disk is no home, whatever a restored state says. */
+  readonly isBehind?: true;
+}
+
 /** What the node has under a name now. */
 export interface DataSight {
   readonly note: DataNote | undefined;
@@ -37,9 +42,9 @@ export interface MarkStorage {
   /** Resolves when the note is on the disk. */
   write(name: string, note: DataNote): Promise<void>;
   /** It must not touch a bound folder either. */
-  readCount(name: string): Promise<MarkCount | undefined>;
+  readCount(name: string): Promise<DiskCount | undefined>;
   /** Resolves when the counter is on the disk. It is apart from the note, because release 1.2.0 would drop it there. */
-  writeCount(name: string, counted: MarkCount): Promise<void>;
+  writeCount(name: string, counted: DiskCount): Promise<void>;
   /** @param place undefined: forget it */
   writeArrival(name: string, place: string | undefined): Promise<void>;
   /** Gives files that were set aside their name back, if they exist. Files that have the name are set aside under this id. */

@@ -8,14 +8,14 @@ import {
   isSameMark,
   type MarkCount,
 } from '../../../shared/model/volumes/mark.ts';
-import type { MarkStorage } from './api.ts';
+import type { DiskCount, MarkStorage } from './api.ts';
 
 export class Counters {
   private readonly storage: MarkStorage;
   /** What a sound disk has at least. The leader sends it before the first task of a session. */
   private readonly floors = new Map<string, MarkCount>();
   /** What the disk had at the last look. Reports take it from here, so they never have a number that is not durable yet. */
-  private readonly seen = new Map<string, MarkCount>();
+  private readonly seen = new Map<string, DiskCount>();
 
   constructor(storage: MarkStorage) {
     this.storage = storage;
@@ -33,14 +33,29 @@ export class Counters {
     } else {
       this.seen.set(name, counted);
     }
-    const floor = this.floors.get(name);
-    if (floor === undefined) {
-      return false;
-    }
     // A task of a restored state may want to begin data that has long had a later generation.
-    const hasBegunSince = accepts === 'any' && isEarlierMark(mark, floor.mark);
-    const isConcerned = isSameMark(mark, floor.mark) || hasBegunSince;
-    return isConcerned && countOf(counted, floor.mark) < floor.count;
+    const concerns = (other: DataMark) =>
+      isSameMark(mark, other) || (accepts === 'any' && isEarlierMark(mark, other));
+    if (counted?.isBehind && concerns(counted.mark)) {
+      return true;
+    }
+    const floor = this.floors.get(name);
+    return floor !== undefined && concerns(floor.mark) && countOf(counted, floor.mark) < floor.count;
+  }
+
+  /** For data that was just found behind. A state that is restored later may lack the counter that the disk has missed. */
+  async noteBehind(name: string, mark: DataMark): Promise<void> {
+    if (!this.isNotedBehind(name, mark)) {
+      const noted: DiskCount = { mark, count: this.countOf(name, mark), isBehind: true };
+      await this.storage.writeCount(name, noted);
+      this.seen.set(name, noted);
+    }
+  }
+
+  /** As of the last look. */
+  isNotedBehind(name: string, mark: DataMark): boolean {
+    const counted = this.seen.get(name);
+    return counted?.isBehind === true && isSameMark(counted.mark, mark);
   }
 
   /** Only for data that was just found sound. So an older disk never counts its way up. */

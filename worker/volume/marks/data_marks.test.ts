@@ -143,10 +143,10 @@ describe('a volume', () => {
   it('is judged by its mark, also after a restart', async () => {
     boot();
     expect(await marks.check(expected('data'))).toBeUndefined();
-    expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('older');
+    expect(await marks.check(expected('data', 'marked', mark(2)))).toBe('other');
     expect(await marks.check(expected('data', 'marked', mark(1, 'b')))).toBe('other');
     expect(await marks.check(expected('data', 'unmarked', mark(0)))).toBe('other');
-    expect(await marks.check(expected('data', 'unmarked', mark(2)))).toBe('older');
+    expect(await marks.check(expected('data', 'unmarked', mark(2)))).toBe('other');
     expect(await marks.check(expected('absent', 'unmarked'))).toBe('missing');
   });
 
@@ -448,6 +448,17 @@ describe.each(['volume', 'folder'])('the counter of a %s', (kind) => {
     expect([await marks.count([expected(name)]), await counts()]).toEqual([new Map(), [1]]);
     await start(expected(name, 'any', mark(2)));
     expect(await marks.list()).toMatchObject([{ mark: mark(2), count: 1 }]);
+  });
+
+  it('remembers that it is behind, also for a restored state that has its very counter', async () => {
+    await start(expected(name, 'any'));
+    marks.expect(order(2));
+    await expect.poll(states).toEqual([`${name} left`]);
+    boot();
+    marks.expect(order(1));
+    expect([await states(), await marks.check(expected(name))]).toEqual([[`${name} left`], 'older']);
+    await start(expected(name, 'any', mark(2)));
+    expect(await states()).toEqual([`${name} current`]);
   });
 
   it('keeps the first task from beginning again on a snapshot from before its start', async () => {

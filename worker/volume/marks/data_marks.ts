@@ -134,11 +134,16 @@ export class DataMarks implements Startable {
     return counts;
   }
 
-  /** Takes the counters that the store has. It reads no disk, so it is done before the next task comes. */
+  /** Takes the counters that the store has. It waits for no disk, so it is done before the next task comes. */
   expect(orders: readonly MarkOrder[]): void {
     for (const { name, mark, count } of orders) {
-      if (count !== undefined) {
-        this.counters.expect(name, { mark, count });
+      if (count === undefined) {
+        continue;
+      }
+      this.counters.expect(name, { mark, count });
+      if (this.counters.countOf(name, mark) < count) {
+        // The disk must note that it is behind, also if no task asks for it.
+        this.check({ name, mark, accepts: 'marked' }).catch((error: unknown) => this.warn(error));
       }
     }
   }
@@ -267,7 +272,11 @@ export class DataMarks implements Startable {
     const isEmpty = sight.place !== undefined && hasChangedPlace(sight) && (await storage.isEmpty(name));
     const isBehind = await this.counters.isBehind(expected);
     const trouble = troubleOf(expected, sight, isEmpty) ?? (isBehind ? troubleOfCount(sight) : undefined);
-    if (trouble === undefined || isSameMark(sight.note?.mark, expected.mark)) {
+    const hasMark = isSameMark(sight.note?.mark, expected.mark);
+    if (isBehind && hasMark && trouble === 'older') {
+      await this.counters.noteBehind(name, expected.mark).catch((error: unknown) => this.warn(error));
+    }
+    if (trouble === undefined || hasMark) {
       // A mirrored disk that is closed has lost nothing. The leader knows better than this node when it opens.
       const isClosed = sight.place === undefined && sight.note?.place === MIRRORED_PLACE;
       this.noteTrouble(name, isClosed ? undefined : trouble);
@@ -367,7 +376,10 @@ export class DataMarks implements Startable {
       return 'removed';
     }
     const trouble = note.trouble ?? this.troubles.get(name);
-    return trouble === 'missing' || trouble === 'other' ? trouble : 'current';
+    if (trouble === 'missing' || trouble === 'other') {
+      return trouble;
+    }
+    return this.counters.isNotedBehind(name, note.mark) ? 'left' : 'current';
   }
 
   private noteTrouble(name: string, trouble: DataTrouble | undefined): void {

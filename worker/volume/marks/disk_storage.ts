@@ -5,7 +5,7 @@ import { rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory, writeDurably } from '../../../shared/durable_file.ts';
 import type { Logger } from '../../../shared/log.ts';
-import { MAX_TOLD_MARKS, type MarkCount } from '../../../shared/model/volumes/mark.ts';
+import { MAX_TOLD_MARKS } from '../../../shared/model/volumes/mark.ts';
 import { isFolder } from '../../../shared/model/volumes/volume.ts';
 import { planOf } from '../../../shared/model/volumes/volume_options.ts';
 import { hasErrno } from '../../../shared/system_calls/errors.ts';
@@ -14,7 +14,7 @@ import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
 import { asideSuffix, type LocalVolumes } from '../local_volumes.ts';
 import { readIfThere } from '../volume_records.ts';
-import { type DataNote, type DataSight, type MarkStorage, MIRRORED_PLACE } from './api.ts';
+import { type DataNote, type DataSight, type DiskCount, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { NoteFile } from './note_file.ts';
 import { readCount, readNote } from './read_note.ts';
 import { allNotes, hides, noteOfVolume } from './volume_notes.ts';
@@ -25,7 +25,7 @@ export class DiskMarkStorage implements MarkStorage {
   private readonly volumes: LocalVolumes;
   private readonly file: NoteFile<DataNote>;
   private readonly arrivals: NoteFile<string>;
-  private readonly folderCounts: NoteFile<MarkCount>;
+  private readonly folderCounts: NoteFile<DiskCount>;
 
   constructor(
     dependencies: { readonly log: Logger; readonly volumes: LocalVolumes },
@@ -97,7 +97,7 @@ export class DiskMarkStorage implements MarkStorage {
     }
   }
 
-  async readCount(name: string): Promise<MarkCount | undefined> {
+  async readCount(name: string): Promise<DiskCount | undefined> {
     if (isFolder(name)) {
       return (await this.folderCounts.all()).get(name);
     }
@@ -105,7 +105,7 @@ export class DiskMarkStorage implements MarkStorage {
     return text === undefined ? undefined : parseCount(text);
   }
 
-  async writeCount(name: string, counted: MarkCount): Promise<void> {
+  async writeCount(name: string, counted: DiskCount): Promise<void> {
     if (isFolder(name)) {
       await this.folderCounts.put(name, counted);
     } else {
@@ -155,7 +155,7 @@ export class DiskMarkStorage implements MarkStorage {
 }
 
 /** A damaged file is no counter. The task then waits for a person, which loses no data. */
-function parseCount(text: string): MarkCount | undefined {
+function parseCount(text: string): DiskCount | undefined {
   try {
     return readCount(JSON.parse(text));
   } catch {

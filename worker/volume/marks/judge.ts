@@ -52,7 +52,8 @@ export function troubleOf(
     // A folder's note is not in the folder, so a host that was installed anew has only the files.
     return isEmpty ? 'missing' : undefined;
   }
-  return isEarlierMark(note?.mark, mark) ? 'older' : 'other';
+  // An earlier generation need not be older: a person may have chosen a snapshot, and the newest disk returns.
+  return 'other';
 }
 
 /** For data whose counter is lower than the store's. */

@@ -1,6 +1,6 @@
 // Reads a note or a counter from JSON. Pure.
-import type { DataMark, MarkCount } from '../../../shared/model/volumes/mark.ts';
-import type { DataNote } from './api.ts';
+import type { DataMark } from '../../../shared/model/volumes/mark.ts';
+import type { DataNote, DiskCount } from './api.ts';
 
 /** @returns undefined unless the value is a note */
 export function readNote(value: unknown): DataNote | undefined {
@@ -22,10 +22,13 @@ export function readNote(value: unknown): DataNote | undefined {
 }
 
 /** @returns undefined unless the value is a counter */
-export function readCount(value: unknown): MarkCount | undefined {
-  const { mark: marked, count } = fieldsOf(value);
+export function readCount(value: unknown): DiskCount | undefined {
+  const { mark: marked, count, isBehind } = fieldsOf(value);
   const mark = readMark(marked);
-  return mark !== undefined && isWholeNumber(count) ? { mark, count } : undefined;
+  if (mark === undefined || !isWholeNumber(count)) {
+    return undefined;
+  }
+  return { mark, count, ...(isBehind === true && { isBehind }) };
 }
 
 function readMark(value: unknown): DataMark | undefined {
