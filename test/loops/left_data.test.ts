@@ -252,19 +252,28 @@ describe('a successor', () => {
   });
 
   it('in a renamed stack is told until it names the old volume', async () => {
-    await deploy('s_db');
+    const env = ['DB=shop'];
+    await deploy('s_db', { env });
     await report('s_data', 'database');
     await remove('s_db');
-    expect(await deploy('other_db', { image: 'mysql:8', volumes: ['other_data:/db'] })).toEqual([]);
+    expect(await deploy('other_db', { env, image: 'mysql:8', volumes: ['other_data:/db'] })).toEqual([]);
     expect(await deploy('wiki_db', { env: ['DB=wiki'], volumes: ['wiki_data:/db'] })).toEqual([]);
-    expect(await deploy('new_db', { volumes: ['new_data:/db'] })).toHaveLength(1);
+    expect(await deploy('new_db', { env, volumes: ['new_data:/db'] })).toHaveLength(1);
     expect(await findings()).toEqual([expect.stringMatching(/^critical: new_db .* mount s_data at \/db/)]);
-    await deploy('new_db');
+    await deploy('new_db', { env });
+    expect(await findings()).toEqual([]);
+  });
+
+  it('of another application is not told of a removed service that had no variables', async () => {
+    await deploy('cloud_redis', { image: 'redis:7', volumes: ['cloud_redis:/data'] });
+    await report('cloud_redis', 'database');
+    await remove('cloud_redis');
+    expect(await deploy('wiki_redis', { image: 'redis:7', volumes: ['wiki_redis:/data'] })).toEqual([]);
     expect(await findings()).toEqual([]);
   });
 
   it("of another application is not told of the image's volume of a removed stack", async () => {
-    const cache = { image: 'redis:7', volumes: [], declares: ['/data'] };
+    const cache = { image: 'redis:7', env: ['TZ=UTC'], volumes: [], declares: ['/data'] };
     await deploy('cloud_redis', cache);
     await report('cloud_redis-data', 'database');
     await remove('cloud_redis');

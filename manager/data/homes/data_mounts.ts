@@ -1,6 +1,5 @@
 // Reads from a spec where a service has its data, and where its image and its settings expect data. Pure.
 import { createHash } from 'node:crypto';
-import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { IMAGE_PATHS_LABEL, imageTargets } from '../../../shared/api/stack_names.ts';
 import { isImageVolume } from '../../../shared/image_volumes.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
@@ -90,13 +89,4 @@ export function settingsOf({ task: { container } }: ServiceSpec): string {
 
 export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
-}
-
-/** A build is named after its service, so all builds count as one repository. */
-export function isSameRepository(one: string, other: string): boolean {
-  const repositoryOf = (image: string) => {
-    const [tagged = ''] = image.split('@');
-    return isBuiltImage(tagged) ? '' : tagged.replace(/:[^/]*$/, '');
-  };
-  return repositoryOf(one) === repositoryOf(other);
 }

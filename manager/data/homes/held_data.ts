@@ -7,16 +7,10 @@ import { same } from '../../../shared/model/same.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { hasFiles } from '../../../shared/model/volumes/node_volumes.ts';
 import type { Copy, LastUse, Writer } from '../../../shared/model/volumes/volume.ts';
+import { isSameImage } from '../../../shared/server_command.ts';
 import { absence } from '../../../shared/task_volumes.ts';
 import type { ReadView } from '../../store/api.ts';
-import {
-  type DataMount,
-  imagePathsOf,
-  isSameRepository,
-  mountsOf,
-  settingsOf,
-  stackOf,
-} from './data_mounts.ts';
+import { type DataMount, imagePathsOf, mountsOf, settingsOf, stackOf } from './data_mounts.ts';
 import { type Departure, departureOf, type HeldData } from './left_data.ts';
 import { nextTasks } from './next_task.ts';
 import { type CopyRecord, copiesOf, hasStarted, isCopyRecord, writerOf } from './records.ts';
@@ -113,10 +107,10 @@ function nextUse(view: ReadView, name: string, home: Copy, writer: Writer, now: 
   }
   const next = isData ? useOf(service, mount, last.since) : undefined;
   // The node reports the volumes of a new tag only after its start. Until then the rule needs the old tag.
-  const isOnlyNewTag =
-    same({ ...next, image: last.image, settings: last.settings }, last) &&
-    isSameRepository(next?.image ?? '', last.image);
-  return isOnlyNewTag && next !== undefined ? { ...next, image: last.image } : next;
+  const hasSamePaths = same({ ...next, image: last.image, settings: last.settings }, last);
+  return next !== undefined && hasSamePaths && isSameImage(next, last)
+    ? { ...next, image: last.image }
+    : next;
 }
 
 function useOf({ spec }: Service, { path }: DataMount, since: number): LastUse {

@@ -1,16 +1,17 @@
 // The one rule for data that is left behind: a service had data with files, and may now run without it, on another
 // volume, path, node or name. The plan, the warnings of the API and the doctor all ask it. It refuses nothing. Pure.
+import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { isOneOff } from '../../../shared/api/one_off.ts';
 import { followsCompose } from '../../../shared/api/stack_labels.ts';
 import { shortName } from '../../../shared/api/stack_names.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { type LastUse, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
+import { isSameImage } from '../../../shared/server_command.ts';
 import type { ReadView } from '../../store/api.ts';
 import {
   type DataMount,
   hasLabel,
   imagePathsOf,
-  isSameRepository,
   isWithin,
   mountsOf,
   pathsNamedBy,
@@ -149,7 +150,10 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
     const isUnplanned = isOfSameStack && !followsCompose(spec);
     return departure({ kind: 'node', hasHolder: holder !== undefined }, holder === undefined || isUnplanned);
   }
-  if (!isSameRepository(spec.task.container.image, lastUse.image)) {
+  const { image } = spec.task.container;
+  // A build is named after its service, so it gets a new name too.
+  const areBuilds = isBuiltImage(image) && isBuiltImage(lastUse.image);
+  if (!areBuilds && !isSameImage({ image }, lastUse)) {
     return undefined;
   }
   const endedAt = lastUse.endedAt ?? Infinity;
@@ -163,9 +167,9 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
 
   // The project's folder is renamed, and so the stack and all its volumes.
   const isAfterRemoval = holder === undefined && cameAt >= endedAt;
-  // Many applications have a `db` with `data`, or a plain Redis. So the file must name the volume, and the settings be the same.
-  const isSameFile =
-    hasSameKeys(data, service, mount) && !mount.isOfImage && settingsOf(spec) === lastUse.settings;
+  // Many applications have a `db` with `data`, or a plain Redis. Only variables, such as a password, tell one from another.
+  const hasSameSettings = spec.task.container.env.length > 0 && settingsOf(spec) === lastUse.settings;
+  const isSameFile = hasSameKeys(data, service, mount) && !mount.isOfImage && hasSameSettings;
   const isRenamedStack = isAfterRemoval && isSameFile;
   return isRenamedStack ? departure({ kind: 'volume', name: mount.name }, true) : undefined;
 }
