@@ -1,10 +1,7 @@
 // skein volume promote: goes on with one copy of a mirrored volume. The leader words the question and the result.
-import type { MirrorAnswerJson } from '../../shared/api/mirrors.ts';
 import { defineCommand } from '../command.ts';
-import { confirm } from '../confirm.ts';
-import { CliError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
-import { printable } from '../format/cells.ts';
+import { askThenAct } from './ask_then_act.ts';
 
 export const command = defineCommand({
   usage: 'volume promote [OPTIONS] VOLUME',
@@ -18,18 +15,11 @@ export const command = defineCommand({
     node: text('Go on with the copy on this node'),
   },
   args: { min: 1, max: 1 },
-  async run(context, { flags, args: [name = ''] }) {
-    const promote = async (dryRun: boolean) => {
-      const { Notes } = await context.api.post<MirrorAnswerJson>('/skein/mirrors/promote', {
-        query: { dryRun },
-        body: { Name: name, Node: flags.node },
-      });
-      return Notes.map(printable).join('\n');
-    };
-    if (!flags.force && !(await confirm(context, await promote(true)))) {
-      throw new CliError('nothing was promoted');
-    }
-    context.stdout.write(`${await promote(false)}\n`);
-    return 0;
-  },
+  run: (context, { flags, args: [name = ''] }) =>
+    askThenAct(context, {
+      path: '/skein/mirrors/promote',
+      body: { Name: name, Node: flags.node },
+      force: flags.force,
+      declined: 'nothing was promoted',
+    }),
 });

@@ -1,9 +1,7 @@
 // skein volume use: makes a chosen copy the home of data. The leader words the question and the result.
 import { defineCommand } from '../command.ts';
-import { confirm } from '../confirm.ts';
-import { CliError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
-import { printable } from '../format/cells.ts';
+import { askThenAct } from './ask_then_act.ts';
 
 export const command = defineCommand({
   usage: 'volume use [OPTIONS] VOLUME [VOLUME...]',
@@ -18,18 +16,11 @@ export const command = defineCommand({
     node: text('Use the copy on this node'),
   },
   args: { min: 1 },
-  async run(context, { flags, args }) {
-    const use = async (dryRun: boolean) => {
-      const { Notes } = await context.api.post<{ readonly Notes: readonly string[] }>('/skein/volumes/use', {
-        query: { dryRun },
-        body: { Names: args, Node: flags.node },
-      });
-      return Notes.map(printable).join('\n');
-    };
-    if (!flags.force && !(await confirm(context, await use(true)))) {
-      throw new CliError('nothing was changed');
-    }
-    context.stdout.write(`${await use(false)}\n`);
-    return 0;
-  },
+  run: (context, { flags, args }) =>
+    askThenAct(context, {
+      path: '/skein/volumes/use',
+      body: { Names: args, Node: flags.node },
+      force: flags.force,
+      declined: 'nothing was changed',
+    }),
 });
