@@ -1,16 +1,13 @@
 // The commits of an idle leader while its node writes few and many volumes, whose marks count every three minutes.
 // Build, then as root: node dist/bench/counters.js [--volumes N,N] [--idle-seconds N] [--format json]
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RAISE_EVERY_MS } from '../manager/data/homes/counts.ts';
 import { errorMessage } from '../shared/errors.ts';
-import { IMAGE, importWebImage, say, webArchive } from './support/contender.ts';
+import { IMAGE, say } from './support/contender.ts';
 import { type Engine, until } from './support/engine.ts';
-import { Lab, labOptions, SkeinHost } from './support/lab.ts';
 import { table } from './support/numbers.ts';
 import { readOptions } from './support/options.ts';
+import { withWebHost } from './support/web_host.ts';
 
 const VOLUMES_PER_SERVICE = 10;
 const LIMIT_MS = 300_000;
@@ -55,15 +52,7 @@ async function main(): Promise<void> {
     },
   });
   const seconds = Number(values['idle-seconds']);
-  const folder = await mkdtemp(join(tmpdir(), 'skein-bench-'));
-  const host = new SkeinHost(new Lab(labOptions()));
-  const clear = () => host.stop().finally(() => rm(folder, { recursive: true, force: true }));
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void clear().finally(() => process.exit(1)));
-  }
-  try {
-    await host.start();
-    await importWebImage(host.engine, await webArchive(folder));
+  await withWebHost(async (host) => {
     const points = [];
     let volumes = 0;
     for (const wanted of values.volumes.split(',').map(Number)) {
@@ -76,9 +65,7 @@ async function main(): Promise<void> {
     const head = ['written volumes', 'idle seconds', 'commits'];
     const rows = points.map((point) => Object.values(point).map(String));
     process.stdout.write(`${values.format === 'json' ? JSON.stringify(points) : table([head, ...rows])}\n`);
-  } finally {
-    await clear();
-  }
+  });
 }
 
 main().then(

@@ -2,8 +2,7 @@
 // It is deployed, changed four times, and removed. Build, then as root:
 // node dist/bench/deploys.js [--deploys N] [--points N] [--tasks-every N] [--rest-seconds N] [--format json]
 import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
@@ -13,12 +12,13 @@ import type { SubmittedJson } from '../shared/api/stacks.ts';
 import { eachOf } from '../shared/async/each_of.ts';
 import { errorMessage } from '../shared/errors.ts';
 import { STACK_LABEL } from '../shared/model/dependency.ts';
-import { IMAGE, importWebImage, say, webArchive } from './support/contender.ts';
+import { IMAGE, say } from './support/contender.ts';
 import { type Engine, type ServiceJson, until } from './support/engine.ts';
-import { Lab, labOptions, SkeinHost } from './support/lab.ts';
+import type { SkeinHost } from './support/lab.ts';
 import { mebibytes, table } from './support/numbers.ts';
 import { readOptions } from './support/options.ts';
 import { memoryOf } from './support/processes.ts';
+import { withWebHost } from './support/web_host.ts';
 
 const RELEASES_PER_STACK = 5;
 /** Deploys wait much, so several stacks are deployed at a time. */
@@ -106,6 +106,13 @@ async function memoryOfDaemons(host: SkeinHost, heaps: string): Promise<Point['d
   return daemons;
 }
 
+/** Each daemon that starts from now on writes the size of its heap into the folder, when it gets a signal. */
+function probeHeaps(folder: string): void {
+  const probe = join(import.meta.dirname, 'support', 'heap_probe.js');
+  process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} --import ${JSON.stringify(probe)}`;
+  process.env['SKEIN_BENCH_HEAPS'] = folder;
+}
+
 function rowOf({ deploys, daemons }: Point): string[] {
   const figures = ['manager', 'skeind'].flatMap((name) => [
     daemons[name]?.residentKib,
@@ -126,18 +133,7 @@ async function main(): Promise<void> {
     },
   });
   const stacksPerPoint = Math.ceil(Number(values.deploys) / RELEASES_PER_STACK / Number(values.points));
-  const folder = await mkdtemp(join(tmpdir(), 'skein-bench-'));
-  const probe = join(import.meta.dirname, 'support', 'heap_probe.js');
-  process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} --import ${JSON.stringify(probe)}`;
-  process.env['SKEIN_BENCH_HEAPS'] = folder;
-  const host = new SkeinHost(new Lab(labOptions()));
-  const clear = () => host.stop().finally(() => rm(folder, { recursive: true, force: true }));
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void clear().finally(() => process.exit(1)));
-  }
-  try {
-    await host.start();
-    await importWebImage(host.engine, await webArchive(folder));
+  await withWebHost(async (host, folder) => {
     const points: Point[] = [{ deploys: 0, daemons: await memoryOfDaemons(host, folder) }];
     for (let done = 0; points.length <= Number(values.points); done += stacksPerPoint) {
       const stacks = Array.from({ length: stacksPerPoint }, (_, at) => ({
@@ -157,9 +153,7 @@ async function main(): Promise<void> {
     const head = ['deploys', 'manager, resident', 'its heap', 'skeind, resident', 'its heap'];
     const text = values.format === 'json' ? JSON.stringify(points) : table([head, ...points.map(rowOf)]);
     process.stdout.write(`${text}\n`);
-  } finally {
-    await clear();
-  }
+  }, probeHeaps);
 }
 
 main().then(
