@@ -102,13 +102,42 @@ export function hasOnlyFlags(words: readonly string[]): boolean {
 }
 
 /** Registry, namespace and tag do not count, because a mirror or another version has the same server. */
-export function isSameImage(a: Program, b: Program): boolean {
+export function isSameImage(a: Omit<Program, 'words'>, b: Omit<Program, 'words'>): boolean {
   const hasSameContent = a.imageId !== undefined && a.imageId === b.imageId;
   return hasSameContent || shortName(a.image) === shortName(b.image);
 }
 
 export function isSameProgram(a: Program, b: Program): boolean {
   return a.words.join('\0') === b.words.join('\0') && isSameImage(a, b);
+}
+
+/**
+ * True if the second is the first with more arguments, or with fewer flags. A start script then runs the same server.
+ * @param entrypointWords so many words of the second are its entrypoint, which may run any command that follows
+ */
+export function isSameStart(first: Program, second: Program, entrypointWords: number): boolean {
+  const isQuestion = second.words.some((word) => QUESTIONS.includes(word));
+  const hasBareShell = [first, second].some(({ words }) => SHELL.test(lastPart(words.at(-1) ?? '')));
+  if (isQuestion || hasBareShell || !isSameImage(first, second)) {
+    return isSameProgram(first, second);
+  }
+  const added = wordsAfter(first.words, second.words);
+  if (added === undefined) {
+    const [dropped = ''] = wordsAfter(second.words, first.words) ?? [];
+    return dropped.startsWith('-');
+  }
+  const [next] = added;
+  const isOnlyEntrypoint = first.words.length <= entrypointWords && second.words.length > entrypointWords;
+  const takesCommand = isOnlyEntrypoint || programOf(first.words) === '';
+  return next === undefined || next.startsWith('-') || !takesCommand;
+}
+
+/** Undefined unless `whole` begins with `start`. The script of `sh -c` counts word by word. */
+function wordsAfter(start: readonly string[], whole: readonly string[]): readonly string[] | undefined {
+  const split = (words: readonly string[]) => words.join(' ').trim().split(/\s+/);
+  const begin = split(start);
+  const all = split(whole);
+  return begin.every((word, at) => word === all[at]) ? all.slice(begin.length) : undefined;
 }
 
 /** The name of the first program that is no wrapper. An entrypoint script may be followed by a flag instead. */

@@ -10,6 +10,8 @@ export interface Writer {
   readonly name: string;
   readonly task: ContainerTask | undefined;
   readonly program: Program;
+  /** So many words of the program stand before the arguments of its spec. 0 if that has none. */
+  readonly entrypointWords: number;
   /** The kind of server that its command runs. */
   readonly kind: string | undefined;
   readonly folders: readonly WrittenFolder[];

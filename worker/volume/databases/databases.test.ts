@@ -25,6 +25,8 @@ interface Wish {
   readonly service?: string;
   readonly image?: string;
   readonly words?: readonly string[];
+  /** The last words, which the spec gives as arguments. */
+  readonly args?: readonly string[];
   /** Absent: its command. */
   readonly process?: string;
   /** Folders of the node, each at a target of that name. */
@@ -41,6 +43,11 @@ const SCRIPTED: Wish = {
   words: ['/run.sh'],
   process: 'postgres',
 };
+
+/** Another service of that image. Its spec gives the last words as arguments. */
+function scripted(words: readonly string[], args = 0): Wish {
+  return { ...SCRIPTED, service: 'new', words, args: words.slice(words.length - args) };
+}
 
 function folderWith(files: readonly string[]): string {
   const top = mkdtempSync(join(tmpdir(), 'skein-databases-'));
@@ -89,6 +96,7 @@ class Node {
     const spec = containerSpec({
       image,
       labels,
+      args: wish.args ?? [],
       mounts: mounts.map((mount) => ({ ...mount, source: `/srv${mount.target}` })),
     });
     const ofService = {
@@ -168,6 +176,14 @@ describe('the guard', () => {
       SCRIPTED,
       { ...SCRIPTED, service: 'new', image: 'two.example/db:2' },
     ],
+    ['the script with one more argument', SCRIPTED, scripted(['/run.sh', 'again'], 2)],
+    ['the entrypoint with a flag', SCRIPTED, scripted(['/run.sh', '--port=2'], 1)],
+    ['the script without its flag', { ...SCRIPTED, words: ['/run.sh', '-v'] }, scripted(['/run.sh'])],
+    [
+      'a longer line of a shell',
+      { ...SCRIPTED, words: ['sh', '-c', '/run.sh'] },
+      scripted(['sh', '-c', '/run.sh 2']),
+    ],
   ])('holds back %s', async (_, first, second) => {
     expect(await beside(first, second)).toMatch(/\/d is the database of db.*`skein service scale db=0`/);
   });
@@ -179,6 +195,19 @@ describe('the guard', () => {
     ['a question', DB, { words: [...POSTGRES, '--version'] }],
     ['another kind of server', DB, { service: 'cache', image: 'redis:7', words: ['redis-server'] }],
     ['another command of the image', SCRIPTED, { ...SCRIPTED, service: 'side', words: ['/backup.sh'] }],
+    ['a command behind the entrypoint', SCRIPTED, scripted(['/run.sh', 'pg_dump', 'shop'], 2)],
+    [
+      'a command behind a wrapper',
+      { ...SCRIPTED, words: ['/entrypoint.sh'] },
+      scripted(['/entrypoint.sh', '/setup.sh']),
+    ],
+    ['the help of the script', SCRIPTED, scripted(['/run.sh', '--help'])],
+    ['a bare shell', { ...SCRIPTED, words: ['sh', '-c', '/run.sh'] }, scripted(['sh'])],
+    [
+      'the first step of its script',
+      { ...SCRIPTED, words: ['sh', '-c', '/setup.sh && /run.sh'] },
+      scripted(['sh', '-c', '/setup.sh']),
+    ],
     ['a reader', DB, { service: 'new', readOnly: true }],
     ['a second with the label', DB, { service: 'new', labels: SHARED }],
     ['a second beside a first with the label', { ...DB, labels: SHARED }, {}],

@@ -6,7 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { type ContainerTask, isTerminal, taskStateRank } from '../../../shared/model/task.ts';
 import { DATA_IN_USE, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
-import { isSameProgram } from '../../../shared/server_command.ts';
+import { isSameStart } from '../../../shared/server_command.ts';
 import { unsharedWrites } from '../../../shared/task_data.ts';
 import type {
   FolderContent,
@@ -141,7 +141,7 @@ export class ServerGuard {
     const { sight, sightings } = this.dependencies;
     const known = await sightings.all();
     const hasSighting = mine.folders.some(({ source }) => known.has(source));
-    const isTwin = isSameProgram(mine.program, other.program);
+    const isTwin = isSameStart(other.program, mine.program, mine.entrypointWords);
     const mayServe = mine.kind !== undefined || isTwin || hasSighting;
     if (!mayServe || (mine.task ?? other.task) === undefined) {
       return undefined;
@@ -213,8 +213,10 @@ export class ServerGuard {
 }
 
 /** By its command, or because its image and command have run that server here before. */
-function runs({ kind: own, program }: Writer, kind: string, sighting: Sighting | undefined): boolean {
-  return own === kind || (sighting?.kind === kind && isSameProgram(program, sighting.program));
+function runs(writer: Writer, kind: string, sighting: Sighting | undefined): boolean {
+  const hasRunIt =
+    sighting?.kind === kind && isSameStart(sighting.program, writer.program, writer.entrypointWords);
+  return writer.kind === kind || hasRunIt;
 }
 
 /** No label frees these. The replicas of a cache have nothing to lose. */

@@ -40,5 +40,6 @@ export function describeWriter(facts: ContainerFacts): Writer | undefined {
   });
   const program = { image: spec.image, imageId: image.id, words };
   const kind = startedKind(hasOnlyFlags(words) ? [...image.cmd, ...words] : words);
-  return folders.length === 0 ? undefined : { id, name, task, program, kind, folders };
+  const entrypointWords = spec.args.length === 0 ? 0 : words.length - spec.args.length;
+  return folders.length === 0 ? undefined : { id, name, task, program, entrypointWords, kind, folders };
 }
