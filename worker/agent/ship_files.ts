@@ -56,7 +56,7 @@ export async function shipFiles(
       const manner = mount.source === '' ? 'copy' : labels[FILES_ONCE_LABEL] === 'true' ? 'once' : 'merge';
       const unpack = (folder: string) => unpackInto(folder, { name, mount }, dependencies, receiver);
       const mayRemoveMany = labels[FILES_REMOVE_LABEL] === 'true';
-      await volumes.receive(
+      await volumes.contents.receive(
         volume,
         { name, manner, unpack, dataPaths: dataPathsIn(labels), mayRemoveMany },
         signal,

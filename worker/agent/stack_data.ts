@@ -72,7 +72,7 @@ export async function keepVolumes(
   ];
   for (const { source, target, volume } of namedFor(task, paths)) {
     for (const path of paths.filter((one) => cleanTarget(`/${one}`) === target)) {
-      await volumes.rename(anonymousVolumeName(task.id, path), source, volume?.labels ?? {});
+      await volumes.replacements.rename(anonymousVolumeName(task.id, path), source, volume?.labels ?? {});
       const renamed = await volumes.find(source);
       if (renamed !== undefined && container?.mounts.some((mount) => mount.target === path)) {
         volumes.hold(source, task.id);

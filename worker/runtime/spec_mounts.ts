@@ -148,7 +148,7 @@ async function volumeMount(
     ...volumeAt(volume, source, mount),
     ...(source !== volume.mountpoint && { volumeRoot: volume.mountpoint }),
     ...(!(mount.volume?.noCopy ?? false) && {
-      fill: (directory: string) => volumes.copyUp(name, source, directory, signal),
+      fill: (directory: string) => volumes.contents.copyUp(name, source, directory, signal),
     }),
   };
 }

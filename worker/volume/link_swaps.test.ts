@@ -46,7 +46,7 @@ describe.runIf(process.getuid?.() === 0)('a link that appears in a volume', () =
   });
 
   const copy = () => join(volume.mountpoint, `.skein-copying-${hostname()}`);
-  const fill = (target = volume.mountpoint) => volumes.copyUp('v', target, image, never);
+  const fill = (target = volume.mountpoint) => volumes.contents.copyUp('v', target, image, never);
   const markerOf = (folder: string) => readFileSync(join(folder, 'marker'), 'utf8');
 
   it('does not lead the copy of the image out of it', async () => {

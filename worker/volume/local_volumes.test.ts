@@ -95,14 +95,14 @@ describe('local volumes', () => {
     chownSync(join(source, 'sub'), owner, owner);
     chownSync(source, owner, owner);
     const { mountpoint } = await volumes.create({ name: 'v', labels: {}, options: {} });
-    await Promise.all([1, 2].map(() => volumes.copyUp('v', mountpoint, source, never)));
+    await Promise.all([1, 2].map(() => volumes.contents.copyUp('v', mountpoint, source, never)));
     expect(readFileSync(join(mountpoint, 'sub/file'), 'utf8')).toBe('hello');
     expect(statSync(join(mountpoint, 'same')).ino).toBe(statSync(join(mountpoint, 'sub/file')).ino);
     expect(readlinkSync(join(mountpoint, 'link'))).toBe('/etc/passwd');
     expect(statSync(mountpoint)).toMatchObject({ uid: owner, gid: owner });
     expect(statSync(join(mountpoint, 'sub'))).toMatchObject({ uid: owner, gid: owner });
     writeFileSync(join(source, 'sub/file'), 'changed');
-    await volumes.copyUp('v', mountpoint, source, never);
+    await volumes.contents.copyUp('v', mountpoint, source, never);
     expect(readFileSync(join(mountpoint, 'sub/file'), 'utf8')).toBe('hello');
   });
 
@@ -110,12 +110,12 @@ describe('local volumes', () => {
     const { mountpoint } = await volumes.create({ name: 'v', labels: {}, options: {} });
     writeFileSync(join(root, 'file'), 'hello');
     // The source contains the volume, which cannot be copied into itself.
-    await expect(volumes.copyUp('v', mountpoint, root, never)).rejects.toThrow('into itself');
+    await expect(volumes.contents.copyUp('v', mountpoint, root, never)).rejects.toThrow('into itself');
     expect(readdirSync(mountpoint)).toEqual([]);
     const source = join(root, 'image');
     mkdirSync(source);
     writeFileSync(join(source, 'file'), 'hello');
-    await volumes.copyUp('v', mountpoint, source, never);
+    await volumes.contents.copyUp('v', mountpoint, source, never);
     expect(readdirSync(join(root, 'volumes/v')).sort()).toEqual(['_data', 'volume.json']);
     expect(readdirSync(mountpoint)).toEqual(['file']);
   });

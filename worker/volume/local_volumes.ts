@@ -2,7 +2,6 @@
 // mounted while a container uses the volume.
 import { join } from 'node:path';
 import type { Clock } from '../../shared/clock.ts';
-import { syncDirectory } from '../../shared/durable_file.ts';
 import { errorMessage } from '../../shared/errors.ts';
 import { isId, taskContainerId } from '../../shared/ids.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -13,7 +12,6 @@ import { type Random, systemRandom } from '../../shared/random.ts';
 import { poll } from '../../shared/async/poll.ts';
 import { Turns } from '../../shared/async/turns.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
-import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { EmitEvent, EventAttributes } from '../events/api.ts';
 import { pruneEvent } from '../events/prune_event.ts';
 import { mountedOf, mountsBelow } from '../kernel/mounts/mount_table.ts';
@@ -31,28 +29,23 @@ import {
   volumeDiffers,
   volumeInUse,
   volumeNotFound,
-  volumeNotReplaced,
   volumeOfOtherDriver,
 } from './errors.ts';
-import { fill } from './fill.ts';
 import { Mounter } from './mounter.ts';
-import { withPinnedPlace } from './pinned_place.ts';
 import { PluginParts } from './plugins/plugin_parts.ts';
 import { PluginWatch } from './plugins/plugin_watch.ts';
 import { pruneVolumes } from './prune.ts';
-import { receive, type Shipment } from './shipped/receive.ts';
+import { type MirrorHooks, Replacements } from './replacements.ts';
+import { SizedRecords } from './sized_records.ts';
+import { VolumeContents } from './volume_contents.ts';
 import { SideWork } from './side_work.ts';
 import { VolumeMounts } from './volume_mounts.ts';
 import { VolumeUsers } from './volume_users.ts';
-import { freeProject, limitSize } from './size_limit.ts';
 import { VOLUME_NAME, type VolumeDefinition, VolumeRecords } from './volume_records.ts';
 
 /** A replaced task releases its volumes within this time. After it, the volume counts as in use. */
 const RELEASE_WAIT_MS = 10_000;
 const RELEASE_POLL_MS = 100;
-const PATHS_IN_LOG = 20;
-/** The parts of the name of a volume that is set aside. Together they fit the 255 characters of a name. */
-const ASIDE = { nameLength: 235, idLength: 8 };
 
 type Named = Pick<LocalVolume, 'name' | 'driver'>;
 
@@ -67,13 +60,6 @@ export interface LocalVolumesDependencies {
   readonly newMounter?: () => Pick<Mounter, 'mount' | 'unmount'>;
 }
 
-/** Both run in the volume's turn, and only for a volume that no container uses. */
-export interface MirrorHooks {
-  beforeRemoval(volume: LocalVolume): Promise<void>;
-  /** @returns the record of a plain volume with the same files */
-  copyOut(volume: LocalVolume): Promise<VolumeDefinition>;
-}
-
 export interface LocalVolumesOptions {
   readonly root: string;
   /** Where plugins make themselves known. Absent: nowhere. */
@@ -83,6 +69,9 @@ export interface LocalVolumesOptions {
 export class LocalVolumes {
   readonly sideWork = new SideWork();
   readonly plugins: PluginWatch;
+  readonly replacements: Replacements;
+  readonly contents: VolumeContents;
+  private readonly sized: SizedRecords;
   private readonly pluginParts: PluginParts;
   private readonly emit: EmitEvent;
   private readonly clock: Clock;
@@ -92,13 +81,9 @@ export class LocalVolumes {
   private readonly mounts: VolumeMounts;
   private readonly users = new VolumeUsers();
   private readonly definitions = new Turns();
-  private readonly copies = new Turns();
-  /** Two volumes that chose a project at the same time would share one limit. */
-  private readonly projects = new WorkQueue();
   private readonly listeners = new Set<(hasComeOrGone: boolean) => void>();
   private mirrors: MirrorHooks | undefined;
   private readonly afterRemoval: ((volume: LocalVolume) => Promise<void>)[] = [];
-  private readonly afterInstall: ((volume: LocalVolume) => Promise<void>)[] = [];
 
   constructor(dependencies: LocalVolumesDependencies, options: LocalVolumesOptions) {
     const { clock, log, newMounter = () => new Mounter({ clock }) } = dependencies;
@@ -107,6 +92,21 @@ export class LocalVolumes {
     this.emit = dependencies.emit ?? (() => undefined);
     this.directory = join(options.root, 'volumes');
     this.records = new VolumeRecords({ directory: this.directory });
+    this.sized = new SizedRecords({ records: this.records }, { directory: this.directory });
+    this.contents = new VolumeContents({ clock, log, inspect: (name) => this.inspect(name) });
+    this.replacements = new Replacements(
+      {
+        records: this.records,
+        sized: this.sized,
+        users: this.users,
+        definitions: this.definitions,
+        mirrors: () => this.mirrors,
+        fromDisk: (name) => this.fromDisk(name),
+        onCreated: (name) => this.created({ name, driver: LOCAL_DRIVER }),
+        onRenamed: () => this.changed(),
+      },
+      { directory: this.directory },
+    );
     this.plugins = new PluginWatch(
       { clock, log, onList: (driver, names) => this.followPlugin(driver, names) },
       { folders: options.pluginFolders ?? [] },
@@ -162,7 +162,7 @@ export class LocalVolumes {
       // A disk may have come since, and its volume must not get a new record.
       const existing = (await this.records.get(name)) ?? (await this.fromDisk(name));
       if (existing === undefined) {
-        const created = await this.write({ name, labels, options, createdAt: this.clock.now() });
+        const created = await this.sized.write({ name, labels, options, createdAt: this.clock.now() });
         this.created(created);
         return created;
       }
@@ -185,23 +185,6 @@ export class LocalVolumes {
   relabel(name: string, labels: Labels): Promise<void> {
     return this.definitions.run(name, async () => {
       await this.records.put({ ...(await this.inspect(name)), labels });
-    });
-  }
-
-  /** Gives an anonymous volume a name, if it exists. A volume that has this name is set aside. */
-  rename(anonymous: string, name: string, labels: Labels): Promise<void> {
-    return this.definitions.run(name, async () => {
-      const [volume, earlier] = [await this.records.get(anonymous), await this.records.get(name)];
-      if (volume === undefined) {
-        return;
-      }
-      if (earlier !== undefined) {
-        await this.records.rename(earlier, asideName(name, anonymous));
-      }
-      await this.records.rename(await this.records.put({ ...volume, labels }), name);
-      await syncDirectory(this.directory);
-      this.users.rename(anonymous, name);
-      this.changed();
     });
   }
 
@@ -260,11 +243,6 @@ export class LocalVolumes {
     this.afterRemoval.push(work);
   }
 
-  /** Adds work that follows each install, before anybody hears that it is done. */
-  onInstalled(work: (volume: LocalVolume) => Promise<void>): void {
-    this.afterInstall.push(work);
-  }
-
   /** Deletes the volume with its data. @throws SkeinError `volume-not-found`, `volume-in-use`, or a plugin's error */
   async remove(name: string): Promise<void> {
     const volume = await this.records.get(name);
@@ -278,67 +256,6 @@ export class LocalVolumes {
   /** Deletes what this node has of the volume, and tells no plugin. @throws SkeinError `volume-not-found`, `volume-in-use` */
   forget(name: string): Promise<void> {
     return this.definitions.run(name, () => this.drop(name));
-  }
-
-  stagingPath(id: string): string {
-    return this.records.stagingPath(id);
-  }
-
-  /** Makes a volume that nobody sees until `install`. */
-  async stage(id: string, definition: VolumeDefinition): Promise<LocalVolume> {
-    const records = new VolumeRecords({ directory: this.stagingPath(id) });
-    return this.write({ ...(await records.get(definition.name)), ...definition, arrivedBy: id }, records);
-  }
-
-  /** @returns the new name of the volume that had this name, or '' */
-  install(id: string, name: string): Promise<string> {
-    const aside = asideName(name, id);
-    return this.definitions.run(name, async () => {
-      const old = await this.records.get(name);
-      if (old?.arrivedBy !== id) {
-        if (old?.mirror !== undefined && this.mirrors !== undefined && this.runningOn(name).length === 0) {
-          // Without its mark no task starts on it, while the leader still takes it for mirrored.
-          const { note: _, ...plain } = await this.mirrors.copyOut(old);
-          await this.records.save({ ...plain, isWritten: true }, old.usedAt);
-        }
-        const users = [...(await mountsBelow(join(this.directory, name))), ...this.runningOn(name)];
-        if (users.length > 0) {
-          throw volumeNotReplaced(name, users);
-        }
-        await this.limitStaged(id, name);
-        await this.projects.run(() => this.records.install(id, name, aside));
-        this.created({ name, driver: LOCAL_DRIVER });
-      }
-      await syncDirectory(this.directory);
-      const installed = await this.fromDisk(name);
-      await (installed && Promise.all(this.afterInstall.map((work) => work(installed))));
-      return (await this.records.get(aside)) === undefined ? '' : aside;
-    });
-  }
-
-  /** Gives a volume that was set aside its name back, if it exists. A volume that has the name is set aside under this id. */
-  takeBack(aside: string, name: string, id: string): Promise<void> {
-    return this.definitions.run(name, async () => {
-      const chosen = await this.fromDisk(aside);
-      const present = await this.fromDisk(name);
-      if (chosen === undefined) {
-        return;
-      }
-      for (const one of [aside, name]) {
-        const users = [...(await mountsBelow(join(this.directory, one))), ...this.runningOn(one)];
-        if (users.length > 0) {
-          throw volumeNotReplaced(one, users);
-        }
-      }
-      if (present !== undefined) {
-        await this.records.rename(present, asideName(name, id));
-        // Its mark counts only under the old name.
-        await this.records.reread(asideName(name, id));
-      }
-      await this.records.rename(chosen, name);
-      await syncDirectory(this.directory);
-      this.changed();
-    });
   }
 
   /** The containers that have the volume mounted. */
@@ -427,39 +344,6 @@ export class LocalVolumes {
     }
   }
 
-  /**
-   * Fills an empty volume with the image's files at the target. Does nothing if the volume has files.
-   * @param target the volume's mountpoint, or a directory below it
-   * @param source the image's files, as a path of this host
-   * @throws SkeinError `volume-not-filled`, or the signal's reason
-   */
-  async copyUp(name: string, target: string, source: string, signal: AbortSignal): Promise<void> {
-    const { mountpoint } = await this.inspect(name);
-    // Two containers may start with the same new volume. The second one then finds it filled.
-    const filled = await this.copies.run(name, () =>
-      withPinnedPlace(mountpoint, target, (pinned) => fill(this.clock, pinned, source, signal)),
-    );
-    if (filled === 'not-permitted') {
-      this.log.warn(
-        { volume: name },
-        'a volume stays empty, because it cannot be written to: the files of its image are missing there',
-      );
-    }
-  }
-
-  /** Gives the volume the files that a stack ships. */
-  async receive({ name, mountpoint }: LocalVolume, shipment: Shipment, signal: AbortSignal): Promise<void> {
-    const kept = await this.copies.run(name, () =>
-      receive(mountpoint, shipment, new Date(this.clock.now()), signal),
-    );
-    if (kept.length > 0) {
-      this.log.warn(
-        { volume: name, count: kept.length, paths: kept.slice(0, PATHS_IN_LOG) },
-        'shipped files were not updated, because the application or its users may own them',
-      );
-    }
-  }
-
   /** The plugin that has a volume of this name. Only a new name makes it ask the plugins. */
   private async ownerOf({ name, labels }: CreateVolume): Promise<string | undefined> {
     const known = await this.records.get(name);
@@ -517,29 +401,6 @@ export class LocalVolumes {
     return this.records.get(name);
   }
 
-  /** Saves the volume, and sets its size limit if it has one. */
-  private async write(definition: VolumeDefinition, records = this.records): Promise<LocalVolume> {
-    const { sizeBytes } = planOf(definition);
-    if (sizeBytes === 0 && definition.project === undefined) {
-      return records.put(definition);
-    }
-    // A staged volume is only counted, because rsync needs room for a second copy of a changed file.
-    const limit = records === this.records ? sizeBytes : 0;
-    return this.projects.run(async () => {
-      const project =
-        definition.project ??
-        freeProject(this.directory, [...(await this.records.staged()), ...(await this.records.all())]);
-      return records.put({ ...definition, project }, (path) => limitSize(path, project, limit));
-    });
-  }
-
-  private async limitStaged(id: string, name: string): Promise<void> {
-    const staged = await new VolumeRecords({ directory: this.stagingPath(id) }).get(name);
-    if (staged?.project !== undefined) {
-      await limitSize(staged.mountpoint, staged.project, planOf(staged).sizeBytes);
-    }
-  }
-
   private emitOf({ name, driver }: Named, action: string, attributes?: EventAttributes): void {
     this.emit({ type: 'volume', action, id: name, attributes: { driver, ...attributes } });
   }
@@ -573,7 +434,7 @@ export class LocalVolumes {
       throw volumeDiffers(name, 'has a mirror');
     }
     if (before.fileSystem === undefined && next.fileSystem === undefined) {
-      return this.write({ ...volume, options: request.options });
+      return this.sized.write({ ...volume, options: request.options });
     }
     if (before.fileSystem === undefined) {
       throw volumeDiffers(name, 'has its data here');
@@ -585,16 +446,8 @@ export class LocalVolumes {
       throw volumeDiffers(name, `is in use by ${users.join(', ')}`);
     }
     await this.mounts.idle(name);
-    return this.write({ ...volume, labels: request.labels, options: request.options });
+    return this.sized.write({ ...volume, labels: request.labels, options: request.options });
   }
-}
-
-function asideName(name: string, id: string): string {
-  return `${name.slice(0, ASIDE.nameLength)}${asideSuffix(id)}`;
-}
-
-export function asideSuffix(id: string): string {
-  return `.before-${id.slice(0, ASIDE.idLength)}`;
 }
 
 /** The id of the container as clients see it. */

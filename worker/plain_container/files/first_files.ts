@@ -47,7 +47,7 @@ export async function makeFirstFiles(
         : error;
     });
     for (const { name, mountpoint, target } of volumes) {
-      await on.volumes.copyUp(name, mountpoint, await resolveInRoot(root, target), signal);
+      await on.volumes.contents.copyUp(name, mountpoint, await resolveInRoot(root, target), signal);
     }
   } finally {
     await unmountIfMounted(join(bundle, 'merged'));

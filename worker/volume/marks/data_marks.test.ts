@@ -159,8 +159,8 @@ describe('a volume', () => {
 
   it('does not pass its mark to a restored one by an order that comes late', async () => {
     await marks.release('t1');
-    await volumes.stage('restore', { name: 'data', labels: {}, options: {}, createdAt: 0 });
-    await volumes.install('restore', 'data');
+    await volumes.replacements.stage('restore', { name: 'data', labels: {}, options: {}, createdAt: 0 });
+    await volumes.replacements.install('restore', 'data');
     await marks.obey({ action: 'stamp', name: 'data', mark: mark() });
     expect(await marks.check(expected('data', 'unmarked', mark(2)))).toBeUndefined();
   });
@@ -257,8 +257,8 @@ describe('a volume', () => {
 
 describe('data that has arrived, and has no mark yet', () => {
   async function moveHere(): Promise<void> {
-    await volumes.stage('move', { name: 'data', labels: {}, options: {}, createdAt: 0 });
-    await volumes.install('move', 'data');
+    await volumes.replacements.stage('move', { name: 'data', labels: {}, options: {}, createdAt: 0 });
+    await volumes.replacements.install('move', 'data');
   }
 
   it('is not taken for a volume of its name that was made while its disk is away', async () => {

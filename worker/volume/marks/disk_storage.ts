@@ -12,7 +12,8 @@ import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { mountedOf } from '../../kernel/mounts/mount_table.ts';
 import type { LocalVolume } from '../api.ts';
 import { hasEntries, storageAt } from '../folder_facts.ts';
-import { asideSuffix, type LocalVolumes } from '../local_volumes.ts';
+import type { LocalVolumes } from '../local_volumes.ts';
+import { asideSuffix } from '../replacements.ts';
 import { readIfThere } from '../volume_records.ts';
 import { type DataNote, type DataSight, type DiskCount, type MarkStorage, MIRRORED_PLACE } from './api.ts';
 import { NoteFile } from './note_file.ts';
@@ -48,7 +49,9 @@ export class DiskMarkStorage implements MarkStorage {
       kindOf: kindOfData,
       limit: MAX_TOLD_MARKS,
     });
-    this.volumes.onInstalled(async (volume) => this.writeArrival(volume.name, await placeOfVolume(volume)));
+    this.volumes.replacements.onInstalled(async (volume) =>
+      this.writeArrival(volume.name, await placeOfVolume(volume)),
+    );
     this.volumes.onRemoved(async ({ name, note, arrivedBy }) => {
       const last = (await this.file.all()).get(name);
       if (note !== undefined && !(last && hides(note, last))) {
@@ -119,7 +122,7 @@ export class DiskMarkStorage implements MarkStorage {
 
   async takeBack(aside: string, name: string, id: string): Promise<void> {
     if (!isFolder(name)) {
-      return this.volumes.takeBack(aside, name, id);
+      return this.volumes.replacements.takeBack(aside, name, id);
     }
     if ((await placeOf(aside)) === undefined) {
       return;

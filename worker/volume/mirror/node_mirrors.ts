@@ -7,7 +7,7 @@ import { same } from '../../../shared/model/same.ts';
 import type { MirrorSteps } from '../../../shared/protocol/mirrors.ts';
 import type { LocalVolume } from '../api.ts';
 import { mirrorNotOpen } from '../errors.ts';
-import type { MirrorHooks } from '../local_volumes.ts';
+import type { MirrorHooks } from '../replacements.ts';
 import type { VolumeDefinition } from '../volume_records.ts';
 import { mirrorPlugins } from './programs.ts';
 import type { RealDisks, RealDisksDependencies } from './real_disks.ts';

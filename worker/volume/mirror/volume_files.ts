@@ -345,9 +345,9 @@ export class VolumeFiles implements DiskFiles {
     const { volumes, random } = this.dependencies;
     const id = newId(random) + NEVER_RESUMED;
     const papers = new Fields(JSON.parse((await readIfThere(join(this.top, name, PAPERS))) ?? '{}'), PAPERS);
-    await mkdir(volumes.stagingPath(id), { recursive: true, mode: 0o700 });
+    await mkdir(volumes.replacements.stagingPath(id), { recursive: true, mode: 0o700 });
     try {
-      const { mountpoint } = await volumes.stage(id, {
+      const { mountpoint } = await volumes.replacements.stage(id, {
         name,
         labels: papers.stringMap('labels'),
         options: {},
@@ -355,12 +355,12 @@ export class VolumeFiles implements DiskFiles {
         mirror: this.id,
       });
       await copyIfThere(join(this.top, name, RECEIPT_FILE), join(dirname(mountpoint), RECEIPT_FILE));
-      await volumes.install(id, name);
+      await volumes.replacements.install(id, name);
       for (const other of this.dependencies.openFiles().filter((files) => files !== this)) {
         await other.removeFolder(name);
       }
     } finally {
-      await removeTree(volumes.stagingPath(id));
+      await removeTree(volumes.replacements.stagingPath(id));
     }
   }
 

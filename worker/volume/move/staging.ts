@@ -32,7 +32,7 @@ export class Staging {
   constructor(dependencies: StagingDependencies, id: Id) {
     this.dependencies = dependencies;
     this.id = id;
-    this.directory = dependencies.volumes.stagingPath(id);
+    this.directory = dependencies.volumes.replacements.stagingPath(id);
   }
 
   /** Begins a round with the files of earlier ones. After a reboot they go, because a file may have its size and time but not its bytes. */
@@ -53,7 +53,7 @@ export class Staging {
   /** @returns the folder to fill */
   async prepare(volume: MovedVolume): Promise<string> {
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
-    return (await this.dependencies.volumes.stage(this.id, volume)).mountpoint;
+    return (await this.dependencies.volumes.replacements.stage(this.id, volume)).mountpoint;
   }
 
   /** @param write gives the lock to its processes, so that it lasts as long as they do */
@@ -81,7 +81,7 @@ export class Staging {
     if ((await this.sealedRound()) !== round) {
       throw roundOver();
     }
-    return this.dependencies.volumes.install(this.id, name);
+    return this.dependencies.volumes.replacements.install(this.id, name);
   }
 
   async discard(): Promise<void> {

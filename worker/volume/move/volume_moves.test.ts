@@ -197,7 +197,7 @@ describe.runIf(able)('the steps of a move', () => {
 
   it('give each of two volumes that arrive together a limit of its own', async () => {
     const [one, other] = await Promise.all(
-      ['one', 'other'].map((name) => to.volumes.stage(name, { ...LIMITED, name, createdAt: 0 })),
+      ['one', 'other'].map((name) => to.volumes.replacements.stage(name, { ...LIMITED, name, createdAt: 0 })),
     );
     expect(one?.project).not.toBe(other?.project);
   });
@@ -212,7 +212,7 @@ describe.runIf(able)('the steps of a move', () => {
     await begin();
     await copy();
     to.sh('printf bad > row; touch -d @1000.1 row', '.arriving-move0001/data');
-    await writeFile(join(to.volumes.stagingPath(FIRST.id), '.boot'), 'an earlier boot');
+    await writeFile(join(to.volumes.replacements.stagingPath(FIRST.id), '.boot'), 'an earlier boot');
     await begin(SECOND);
     await finish(SECOND);
     expect(to.sh('cat row')).toBe('old');

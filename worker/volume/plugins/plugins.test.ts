@@ -184,8 +184,8 @@ describe('a volume of a plugin', () => {
 
   it('is not replaced by a move or a restore', async () => {
     await create('data');
-    await volumes.stage('m1', { name: 'data', labels: {}, options: {}, createdAt: 1 });
-    await expect(volumes.install('m1', 'data')).rejects.toThrow('with the driver fake');
+    await volumes.replacements.stage('m1', { name: 'data', labels: {}, options: {}, createdAt: 1 });
+    await expect(volumes.replacements.install('m1', 'data')).rejects.toThrow('with the driver fake');
   });
 
   it('has no value of an option in its errors', async () => {
