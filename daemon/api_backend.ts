@@ -100,7 +100,7 @@ export async function createApiBackend(
       const dockerSettings = () =>
         compareWithDocker(settingsPath('docker', process.env), [...options.given, ...proxies]);
       return new Doctor(
-        { clock, node, images, missingParts, dockerSettings, sshProblem },
+        { clock, node, images, accessLog: parts.accessLog, missingParts, dockerSettings, sshProblem },
         { root, apiCertificate: options.tls?.cert },
       );
     },

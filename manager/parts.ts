@@ -182,7 +182,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     }),
     new CompactLogSwitch(loop('membership'), { leastTasks: dependencies.compactLogTasks }),
     findings,
-    ...(alerting ? [new AlertWatcher({ ...loop('alerts'), send: alerting.send, findings })] : []),
+    ...(alerting ? [new AlertWatcher({ ...loop('alerts'), send: alerting.send, findings, logs })] : []),
     new OperationRunner({
       ...loop('operations'),
       progress,

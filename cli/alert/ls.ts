@@ -31,7 +31,10 @@ export const command = defineCommand({
 function tablesOf({ Channels, Alerts, Mutes }: AlertList, now: number): readonly string[] {
   const channels = Channels.map((one) => [one.Name, one.Type, String(one.Waiting), stateOf(one, now)]);
   const alerts = Alerts.map(({ Title, Severity, Since }) => [Title, Severity, ago(Since, now)]);
-  const mutes = Mutes.map(({ Subject, Until }) => [scopeText(Subject), localTime(Until)]);
+  const mutes = Mutes.map(({ Subject, Until, Forever }) => [
+    scopeText(Subject),
+    Forever ? 'forever' : localTime(Until),
+  ]);
   return [
     tableOf(['CHANNEL', 'TYPE', 'WAITING', 'STATE'], channels),
     ...(alerts.length === 0 ? [] : [tableOf(['ALERT', 'SEVERITY', 'BEGAN'], alerts)]),

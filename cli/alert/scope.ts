@@ -6,7 +6,7 @@ import { text, type Values } from '../flags/flag.ts';
 export const SCOPE_FLAGS = {
   node: text('Only this node, and what its loss causes'),
   service: text('Only this service'),
-  stack: text('Only this stack and its services'),
+  stack: text('Only this stack and its services. A name that ends with * stands for all that begin so'),
 };
 
 export function scopeOf({ node, service, stack }: Values<typeof SCOPE_FLAGS>): SubjectJson {

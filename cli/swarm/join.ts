@@ -1,5 +1,5 @@
 // skein swarm join: this host becomes a node of a swarm; the token says in which role.
-import { NETWORK_WARNING } from '../../shared/api/faults.ts';
+import { NETWORK_WARNING } from '../../shared/api/network_warning.ts';
 import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';

@@ -12,6 +12,7 @@ import type { ManagerPeer } from '../../shared/protocol/dispatcher.ts';
 import { readUnixText } from '../../shared/formats/typed_text.ts';
 import type { ImageStore } from '../../worker/image/api.ts';
 import type { NetworkReport } from '../../worker/network/api.ts';
+import type { AccessLog } from '../../worker/proxy/access_log/access_log.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
 import type { HostPart } from '../../shared/doctor/host_parts.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
@@ -30,6 +31,7 @@ export interface ExamineDependencies {
   readonly clock: Clock;
   readonly node: Pick<SwarmNode, 'status' | 'standing' | 'checkNetworks' | 'control' | 'findings'>;
   readonly images: Pick<ImageStore, 'find'>;
+  readonly accessLog: Pick<AccessLog, 'answers'>;
   readonly missingParts: () => readonly HostPart[];
   readonly dockerSettings: () => Promise<DockerSettings>;
   readonly sshProblem: () => Promise<NodeFacts['sshProblem']>;
@@ -42,7 +44,7 @@ export interface ExamineOptions {
 }
 
 export async function examine(
-  { clock, node, images, missingParts, dockerSettings, sshProblem }: ExamineDependencies,
+  { clock, node, images, accessLog, missingParts, dockerSettings, sshProblem }: ExamineDependencies,
   { root, apiCertificate }: ExamineOptions,
   wantedImages: readonly string[],
   skipsLinks: boolean,
@@ -88,6 +90,7 @@ export async function examine(
     dockerSettings: await dockerSettings(),
     sshProblem: await sshProblem(),
     ...(dnsHookProblem !== undefined && { dnsHookProblem }),
+    siteAnswers: accessLog.answers().slice(0, MAX_FACTS),
     endedAt: clock.now(),
   };
 }

@@ -2,7 +2,7 @@
 // the node leaves its cluster, only the networks of plain containers stay.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { NETWORK_WARNING } from '../../shared/api/faults.ts';
+import { NETWORK_WARNING } from '../../shared/api/network_warning.ts';
 import { WorkQueue } from '../../shared/async/work_queue.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Startable } from '../../shared/lifecycle.ts';

@@ -23,6 +23,7 @@ const VIEW = {
 
 const DEPLOY = {
   AccessControl: 'Judge',
+  Alerts: 'Mute',
   Backup: 'Begin DescribeData',
   Control: `CreateService UpdateService RemoveService TryCreateService TryUpdateService PromoteService RebalanceService
     CancelRebalance RenewCertificate SubmitRollout RemoveStack CancelOperation MoveData CancelDataMove ReleaseData

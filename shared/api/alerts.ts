@@ -39,5 +39,9 @@ export interface AlertJson {
 export interface AlertList {
   readonly Channels: readonly ChannelJson[];
   readonly Alerts: readonly AlertJson[];
-  readonly Mutes: readonly { readonly Subject: SubjectJson; readonly Until: string }[];
+  readonly Mutes: readonly {
+    readonly Subject: SubjectJson;
+    readonly Until: string;
+    readonly Forever?: true;
+  }[];
 }

@@ -16,6 +16,8 @@ export interface FindingJson {
   readonly Title: string;
   /** What suffers, such as a `service`, `node`, `stack` or `domain`, by its name. The `cluster` has no name. */
   readonly Subject: SubjectJson;
+  /** Only for a site, whose subject is its first `domain` or `port`: its service, and all its domains that suffer. */
+  readonly Site?: { readonly Service: string; readonly Domains: readonly string[] };
   /** Host name of the node on which to run the command. Empty: any manager. */
   readonly Node: string;
   readonly Problem: string;

@@ -34,8 +34,8 @@ export function isAboutNode({ Subject }: FindingJson, { ID, Name }: Named): bool
   return Subject.Kind === 'node' && (Subject.Name === Name || Subject.Name === ID);
 }
 
-export function isAboutDomain({ Subject }: FindingJson, { Name }: Pick<ListedDomain, 'Name'>): boolean {
-  return Subject.Kind === 'domain' && Subject.Name === Name;
+export function isAboutDomain({ Subject, Site }: FindingJson, { Name }: Pick<ListedDomain, 'Name'>): boolean {
+  return Site?.Domains.includes(Name) ?? (Subject.Kind === 'domain' && Subject.Name === Name);
 }
 
 /** A finding about a domain counts for the service behind it. @param domains all of the cluster */
@@ -44,7 +44,10 @@ export function isAboutService(
   { ID, Name }: Named,
   domains: readonly ListedDomain[],
 ): boolean {
-  const { Subject } = finding;
+  const { Subject, Site } = finding;
+  if (Site !== undefined) {
+    return Site.Service === Name;
+  }
   if (Subject.Kind === 'domain') {
     return domains.some((domain) => domain.ServiceID === ID && isAboutDomain(finding, domain));
   }

@@ -1,7 +1,6 @@
 // Judges what the managers know: their own number, lost nodes, reserved memory, services and images. Pure.
 import { type DomainList, NO_DOMAINS } from '../api/domain_list.ts';
 import { bytesText, counted } from '../formats/amount_text.ts';
-import { isNodeFaulty } from '../api/faults.ts';
 import type { Node } from '../model/node.ts';
 import { placementAllows } from '../model/placement/placement_allows.ts';
 import { reservationsOf } from '../model/placement/resource_math.ts';
@@ -25,9 +24,10 @@ import { checkLoneImages } from './image_checks.ts';
 import { checkMirrors } from './mirror_checks.ts';
 import { checkPlugins } from './plugin_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
-import { checkServices } from './service_checks.ts';
+import { judgeServices } from './service_checks.ts';
+import { checkSites } from './site_checks.ts';
 import type { Release } from '../model/stack.ts';
-import { checkFailedUpdates, checkStacks } from './stack_checks.ts';
+import { checkFailedUpdates, checkStacks, stacksToRollBack } from './stack_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../api/backups.ts';
 import { checkBackups } from './backup_checks.ts';
@@ -64,7 +64,11 @@ export function nameOf({ id, description }: Node): string {
 }
 
 export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
+  const { nodes, domains = NO_DOMAINS, releases = [] } = cluster;
+  const judged = judgeServices(cluster.services, cluster.tasks, nodes, now, cluster.copies);
+  const sites = checkSites({ judged, domains, nodes, stacksToRollBack: stacksToRollBack(releases), now });
   return [
+    ...sites,
     ...checkManagers(cluster),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
     ...cluster.nodes.flatMap((node) => checkTwins(node, now)),
@@ -73,13 +77,13 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkSharing(cluster.copies ?? []),
     ...checkMirrors(cluster.mirrors ?? [], cluster.copies ?? []),
     ...checkBackups(cluster.backups ?? { Data: [] }, now),
-    ...checkDomains(cluster.domains ?? NO_DOMAINS),
+    ...checkDomains(domains, sites),
     ...checkMemory(cluster),
     ...checkLoneImages(cluster.loneImages ?? []),
-    ...checkServices(cluster.services, cluster.tasks, cluster.nodes, now, cluster.copies),
+    ...judged.flatMap(({ findings }) => findings),
     ...cluster.services.flatMap(checkTraefik),
-    ...checkStacks(cluster.releases ?? []),
-    ...checkFailedUpdates(cluster.services, cluster.releases ?? []),
+    ...checkStacks(releases),
+    ...checkFailedUpdates(cluster.services, releases),
     ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, now)),
     ...checkGrants(cluster.grants ?? [], now),
   ];
@@ -171,12 +175,8 @@ function checkPresence(node: Node, cluster: ClusterState, now: number): readonly
   const left = certificate.expiresAt - now;
   const { text, command } = absenceAdvice(node, cluster);
   const there = { node: nameOf(node), command };
-  // An unreachable manager has a finding of its own.
-  const isFault = isNodeFaulty({
-    state: status.state,
-    availability: spec.availability,
-    isUnreachable: false,
-  });
+  // A drained node is usually down on purpose. An unreachable manager has a finding of its own.
+  const isFault = spec.availability !== 'drain';
   const absent: Finding = {
     ...there,
     kind: 'node-absent',

@@ -1,9 +1,11 @@
 // Turns the faults that the manager has found in the domains into findings. Pure.
 import { type DomainList, subjectOf } from '../api/domain_list.ts';
 import type { Finding } from './finding.ts';
+import { isToldBy } from './site_checks.ts';
 
-export function checkDomains({ Faults }: DomainList): readonly Finding[] {
-  return Faults.flatMap((fault) => {
+/** @param sites the findings about sites, which are not repeated */
+export function checkDomains({ Faults }: DomainList, sites: readonly Finding[] = []): readonly Finding[] {
+  return Faults.filter((fault) => !isToldBy(sites, fault)).flatMap((fault) => {
     const [name] = fault.Domains;
     const common = {
       kind: 'domain-fault',

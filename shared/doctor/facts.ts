@@ -36,6 +36,14 @@ export interface DockerSettings {
   readonly unknown: readonly string[];
 }
 
+/** The last requests that an entry node has had for a service. */
+export interface SiteAnswers {
+  readonly service: string;
+  readonly answers: number;
+  /** Those with a status of 5xx. */
+  readonly errors: number;
+}
+
 export interface NodeFacts {
   /** By the node's clock, epoch ms. */
   readonly beganAt: number;
@@ -62,6 +70,8 @@ export interface NodeFacts {
   readonly sshProblem?: SshProblem | undefined;
   /** Why this manager could not run the hook of `--acme-dns`. */
   readonly dnsHookProblem?: string;
+  /** Of the services with recent requests, the worst first. */
+  readonly siteAnswers?: readonly SiteAnswers[];
 }
 
 /** @throws SkeinError `bad-field` */
@@ -105,6 +115,16 @@ export function readNodeFacts(json: unknown): NodeFacts {
     }),
     sshProblem: SSH_PROBLEMS.find((one) => one === fields.string('sshProblem')),
     ...(fields.has('dnsHookProblem') && { dnsHookProblem: text(fields.string('dnsHookProblem')) }),
+    ...(fields.has('siteAnswers') && {
+      siteAnswers: fields
+        .objects('siteAnswers')
+        .slice(0, MAX_FACTS)
+        .map((one) => ({
+          service: text(one.string('service')),
+          answers: one.unsigned('answers'),
+          errors: one.unsigned('errors'),
+        })),
+    }),
     missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
   };
 }

@@ -25,6 +25,7 @@ export type Check =
   | 'ports'
   | 'services'
   | 'settings'
+  | 'sites'
   | 'stacks';
 
 export interface Finding {
@@ -42,6 +43,8 @@ export interface Finding {
   readonly subject?: Subject;
   /** Tells apart the findings of one check about one subject. It stays the same while the problem's text changes. */
   readonly aspect?: string;
+  /** Only for a site, whose subject is its first domain or port: its service, and all its domains that suffer. */
+  readonly site?: { readonly service: string; readonly domains: readonly string[] };
   /** Host names of the nodes whose facts show it. */
   readonly witnesses?: readonly string[];
   /** Nothing is broken, and a drain or a join may cause it. It never becomes an alert. */
@@ -56,6 +59,11 @@ export function subjectOf({ subject, node }: Finding): Subject {
 export function identityOf(finding: Finding): string {
   const { kind, name } = subjectOf(finding);
   return [finding.check, finding.aspect ?? '', kind, name].join('/');
+}
+
+/** @param identity as `identityOf` gives it */
+export function isAboutSite(identity: string): boolean {
+  return identity.startsWith('sites/');
 }
 
 export interface Report {

@@ -13,7 +13,7 @@ export function writeFindings({ scope, examinedNodes, findings }: Report): Findi
 }
 
 function writeFinding(finding: Finding): FindingJson {
-  const { otherwise = [] } = finding;
+  const { otherwise = [], site } = finding;
   return {
     Severity: finding.severity,
     Check: finding.check,
@@ -24,5 +24,6 @@ function writeFinding(finding: Finding): FindingJson {
     Kind: finding.kind,
     Title: titleOf(finding),
     Subject: writeSubject(subjectOf(finding)),
+    ...(site && { Site: { Service: site.service, Domains: site.domains } }),
   };
 }

@@ -19,7 +19,12 @@ export const KINDS = {
   'port-closed': 'has trouble with the network',
   'network-fault': 'has trouble with the network',
 
+  'site-down': 'is down',
+  'site-errors': 'answers with errors',
+
   'service-fault': 'has a fault',
+  'job-fails': 'has failed runs',
+  'job-hangs': 'has a run that hangs',
   'update-failed': 'has a failed update',
   'traefik-drops': 'drops requests in updates',
   'deploy-failed': 'has a failed deploy',

@@ -1,53 +1,86 @@
-// Words the faults of services as the doctor's findings. `shared/api/faults.ts` decides what a fault is. Pure.
+// Judges services by their updates and replicas. A replica that merely starts is no fault. Pure.
 import { isStoppedByUser, SKIPPED_JOBS_LABEL } from '../api/stack_labels.ts';
 import { counted } from '../formats/amount_text.ts';
-import { type JudgedTask, type ServiceFault, serviceFaults } from '../api/faults.ts';
+import { isJob } from '../model/job.ts';
 import type { Node } from '../model/node.ts';
 import type { Service } from '../model/service.ts';
-import type { Task } from '../model/task.ts';
-import { WAITS_FOR_DATA } from '../model/volumes/volume.ts';
+import { type ContainerTask, isContainerTask, type Task } from '../model/task.ts';
 import { wantedReplicas } from '../model/wanted_replicas.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import { shellWord } from '../text.ts';
 import { globalWait, waitCommands } from './data_checks.ts';
 import type { Finding } from './finding.ts';
+import {
+  endOf,
+  hasFailed,
+  isHindered,
+  isLooping,
+  isOverdue,
+  isRunning,
+  type Replica,
+  reasonOf,
+  replicasOf,
+  waitsForData,
+  wasLostInReboot,
+} from './replicas.ts';
+import { checkSchedule } from './schedule_checks.ts';
 
-export function checkServices(
+export interface JudgedService {
+  readonly service: Service;
+  readonly replicas: readonly Replica[];
+  /** The most telling one comes first. */
+  readonly findings: readonly Finding[];
+}
+
+export function judgeServices(
   services: readonly Service[],
   tasks: readonly Task[],
   nodes: readonly Node[],
   now: number,
   copies: readonly DataCopy[] = [],
-): readonly Finding[] {
-  const tasksOf = new Map<string, JudgedTask[]>(services.map(({ id }) => [id, []]));
-  for (const { serviceId, slot, nodeId, desiredState, status } of tasks) {
-    tasksOf.get(serviceId)?.push({
-      place: String(slot || nodeId),
-      state: status.state,
-      desiredState,
-      at: status.timestamp,
-      error: status.error,
-      isBlocked: status.blockedBy !== undefined,
-      waitsForData: status.errorCode === WAITS_FOR_DATA,
-    });
+): readonly JudgedService[] {
+  const tasksOf = new Map<string, ContainerTask[]>(services.map(({ id }) => [id, []]));
+  for (const task of tasks.filter(isContainerTask)) {
+    tasksOf.get(task.serviceId)?.push(task);
   }
   const skipped = new Set(services.flatMap(({ spec }) => spec.labels[SKIPPED_JOBS_LABEL]?.split(',') ?? []));
-  return services.flatMap((service) => {
-    const { id, spec, updateStatus } = service;
-    const judged = {
-      isJob: spec.mode.kind.endsWith('-job'),
-      isStopped: isStoppedByUser(spec),
-      wanted: wantedReplicas(service, nodes),
-      mayEnd: (spec.task.restart?.condition ?? 'any') !== 'any',
-      update: updateStatus,
-    };
-    const faults = serviceFaults(judged, tasksOf.get(id) ?? [], now);
-    const findings = faults.map((fault) => {
-      const finding = findingOf(spec.name, fault, copies);
-      return fault.kind === 'failing' && skipped.has(spec.name) ? afterRollback(finding) : finding;
-    });
-    return [...globalWait(service, copies), ...findings];
+  return services.map((service) => {
+    const replicas = replicasOf(tasksOf.get(service.id) ?? []);
+    if (isStoppedByUser(service.spec)) {
+      return { service, replicas, findings: globalWait(service, copies) };
+    }
+    const current = replicas.flatMap((replica) => replica.current);
+    const wanted = wantedReplicas(service, nodes);
+    const ofSchedule = checkSchedule(service, current, now);
+    const failing = ofSchedule.length > 0 ? ofSchedule : checkEnds(service, replicas, wanted, now);
+    const findings = [
+      ...globalWait(service, copies),
+      ...checkDataWait(service, current, copies),
+      ...checkUpdate(service),
+      ...checkCurrent(service, current, now),
+      ...(skipped.has(service.spec.name) ? failing.map(afterRollback) : failing),
+      ...(failing.length > 0 ? [] : checkNumber(service, wanted - current.length)),
+    ];
+    return { service, replicas, findings };
   });
+}
+
+export function checkServices(...inputs: Parameters<typeof judgeServices>): readonly Finding[] {
+  return judgeServices(...inputs).flatMap(({ findings }) => findings);
+}
+
+/** A crash loop shows in turn as each fault of replicas, so these share one identity. */
+function fault({ spec: { name } }: Service, problem: string, verb = 'ps --no-trunc'): Finding {
+  return {
+    severity: 'warning',
+    kind: 'service-fault',
+    check: 'services',
+    node: '',
+    subject: { kind: 'service', name },
+    aspect: 'replicas',
+    problem,
+    command: `skein service ${verb} ${shellWord(name)}`,
+  };
 }
 
 /** The failed job stays for its logs, but nothing is left to mend in the cluster. */
@@ -56,43 +89,109 @@ function afterRollback(finding: Finding): Finding {
   return { ...finding, severity: 'note', problem };
 }
 
-function findingOf(
-  name: string,
-  { kind, count, reason }: ServiceFault,
+function checkDataWait(
+  service: Service,
+  current: readonly ContainerTask[],
   copies: readonly DataCopy[],
-): Finding {
-  const found = (problem: string, verb = 'ps --no-trunc'): Finding => ({
-    kind: count === 0 ? 'update-failed' : 'service-fault',
-    severity: 'warning',
-    check: 'services',
-    node: '',
-    subject: { kind: 'service', name },
-    // A crash loop shows in turn as each fault of replicas, so these share one identity.
-    aspect: count === 0 ? 'update' : 'replicas',
-    problem,
-    command: `skein service ${verb} ${shellWord(name)}`,
-  });
-  switch (kind) {
-    case 'update stopped':
-      return found(`${name}: ${reason}.`, 'rollback');
-    case 'rollback stopped':
-      return found(`${name}: ${reason}.`);
-    case 'waiting for data':
-      return {
-        ...found(
-          `${name} has ${counted(count, 'task')} waiting for data. ${count === 1 ? 'It' : 'One'} ${reason}.`,
-        ),
-        ...waitCommands(name, copies),
-        kind: 'data-awaited',
-        severity: 'critical',
-        check: 'data',
-      };
-    case 'waiting':
-      return found(`${name} has ${counted(count, 'task')} waiting: ${reason}.`, 'ps --explain');
-    case 'unhealthy':
-    case 'failing':
-      return found(`${name} has ${counted(count, `${kind} replica`)}: ${reason}.`);
-    case 'incomplete':
-      return found(`${name} has ${counted(count, 'replica')} that ended and did not start again yet.`);
+): readonly Finding[] {
+  const { name } = service.spec;
+  const waiting = current.filter(waitsForData);
+  const which = waiting.length === 1 ? 'It' : 'One';
+  return waiting.slice(0, 1).map((task) => ({
+    ...fault(
+      service,
+      `${name} has ${counted(waiting.length, 'task')} waiting for data. ${which} ${reasonOf(task)}.`,
+    ),
+    ...waitCommands(name, copies),
+    severity: 'critical',
+    kind: 'data-awaited',
+    check: 'data',
+  }));
+}
+
+function checkUpdate(service: Service): readonly Finding[] {
+  const { spec, updateStatus } = service;
+  if (!updateStatus?.state.endsWith('paused')) {
+    return [];
   }
+  const verb = updateStatus.state === 'paused' ? 'rollback' : undefined;
+  const finding = fault(service, `${spec.name}: ${updateStatus.message}.`, verb);
+  return [{ ...finding, kind: 'update-failed', aspect: 'update' }];
+}
+
+function checkCurrent(service: Service, current: readonly ContainerTask[], now: number): readonly Finding[] {
+  const { name } = service.spec;
+  const others = current.filter((task) => !waitsForData(task));
+  const stuck = others.filter((task) => !isRunning(task) && (isHindered(task) || isOverdue(task, now)));
+  const unhealthy = others.filter((task) => isRunning(task) && isHindered(task));
+  return [
+    ...stuck.slice(0, 1).map(({ status }) => {
+      const reason = status.error || `its start does not end, and is at the step "${status.state}"`;
+      return fault(
+        service,
+        `${name} has ${counted(stuck.length, 'task')} waiting: ${reason}.`,
+        'ps --explain',
+      );
+    }),
+    ...unhealthy
+      .slice(0, 1)
+      .map((task) =>
+        fault(service, `${name} has ${counted(unhealthy.length, 'unhealthy replica')}: ${reasonOf(task)}.`),
+      ),
+  ];
+}
+
+/** Its restart condition lets a replica end with 0 for good. */
+function mayEnd({ spec }: Service): boolean {
+  return isJob(spec.mode) || (spec.task.restart?.condition ?? 'any') !== 'any';
+}
+
+/** Finds the replicas that have ended unasked, and do not run again or keep ending. */
+function checkEnds(
+  service: Service,
+  replicas: readonly Replica[],
+  wanted: number,
+  now: number,
+): readonly Finding[] {
+  const { spec, schedule } = service;
+  const isCrash = (task: ContainerTask) =>
+    hasFailed(task) || (task.status.state === 'complete' && !mayEnd(service));
+  const running = replicas.filter(({ current }) => current.some(isRunning));
+  const newestEnd = replicas.reduce(
+    (newest, { past: [last] }) => Math.max(newest, last ? endOf(last) : 0),
+    0,
+  );
+  const isFailing = (replica: Replica, last: ContainerTask): boolean => {
+    const { current } = replica;
+    const isBackFromReboot = wasLostInReboot(last) && current.length > 0;
+    if (!isCrash(last) || isBackFromReboot || current.some(waitsForData)) {
+      return false;
+    }
+    if (current.some(isRunning)) {
+      // On a schedule, the next run proves nothing until it has ended well.
+      return schedule !== undefined || isLooping(replica, isCrash, now);
+    }
+    // The task of a job counts until a later one ends. A replica counts while the service misses it.
+    return isJob(spec.mode) ? endOf(last) === newestEnd : running.length < wanted;
+  };
+  const ends = replicas
+    .flatMap((replica) => replica.past.slice(0, 1).filter((last) => isFailing(replica, last)))
+    .sort((a, b) => endOf(b) - endOf(a));
+  return ends
+    .slice(0, 1)
+    .map((task) =>
+      fault(service, `${spec.name} has ${counted(ends.length, 'failing replica')}: ${reasonOf(task)}.`),
+    );
+}
+
+/** An update leaves replicas without a task for a moment. */
+function checkNumber(service: Service, missing: number): readonly Finding[] {
+  const { spec, updateStatus } = service;
+  const isSettled = updateStatus === undefined || updateStatus.state.endsWith('completed');
+  if (missing <= 0 || !isSettled || mayEnd(service)) {
+    return [];
+  }
+  return [
+    fault(service, `${spec.name} has ${counted(missing, 'replica')} that ended and did not start again yet.`),
+  ];
 }

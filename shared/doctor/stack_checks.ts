@@ -13,19 +13,38 @@ function hasOutcome({ state }: Release): boolean {
 
 /** @param releases those of each stack are in the order of their numbers, newest first */
 export function checkStacks(releases: readonly Release[]): readonly Finding[] {
-  const oldestFirst = releases.filter(hasOutcome).reverse();
-  const newest = new Map(oldestFirst.map((release) => [release.stack, release]));
-  return [...newest.values()]
-    .filter(({ state }) => state === 'failed')
-    .map(({ stack, number, author, changes }) => ({
-      kind: 'deploy-failed',
+  const canGoBack = stacksToRollBack(releases);
+  return failedReleases(releases).map(({ stack, number, author, changes }) => {
+    const name = shellWord(stack);
+    // After a first release the stack may have no service left, and then only its logs tell why.
+    const [wayOut, view] = canGoBack.has(stack) ? ['rollback', 'ps --no-trunc'] : ['rm', 'logs'];
+    return {
       severity: 'warning',
+      kind: 'deploy-failed',
       check: 'stacks',
       node: '',
       subject: { kind: 'stack', name: stack },
-      problem: `Release ${number} of ${stack}${author && ` by ${author}`} has failed${changes && ` (${changes})`}. Mend it and deploy again, or run \`skein stack rollback ${shellWord(stack)}\`.`,
-      command: `skein stack ps --no-trunc ${shellWord(stack)}`,
-    }));
+      problem: `Release ${number} of ${stack}${author && ` by ${author}`} has failed${changes && ` (${changes})`}. Mend it and deploy again, or run \`skein stack ${wayOut} ${name}\`.`,
+      command: `skein stack ${view} ${name}`,
+    };
+  });
+}
+
+/** The stacks whose last release has failed, and that have a good one before it. */
+export function stacksToRollBack(releases: readonly Release[]): ReadonlySet<string> {
+  const good = releases.filter((release) => hasOutcome(release) && release.state !== 'failed');
+  const haveWorked = new Set(good.map(({ stack }) => stack));
+  return new Set(
+    failedReleases(releases)
+      .map(({ stack }) => stack)
+      .filter((stack) => haveWorked.has(stack)),
+  );
+}
+
+function failedReleases(releases: readonly Release[]): readonly Release[] {
+  const oldestFirst = releases.filter(hasOutcome).reverse();
+  const newest = new Map(oldestFirst.map((release) => [release.stack, release]));
+  return [...newest.values()].filter(({ state }) => state === 'failed');
 }
 
 /** The updates that the managers have rolled back. A release that was open then, or came later, speaks for its services. */

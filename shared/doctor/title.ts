@@ -7,5 +7,8 @@ import { plain } from './plain_line.ts';
 export const MAX_NAME_CHARACTERS = 100;
 
 export function titleOf(finding: Finding): string {
-  return `${plain(subjectText(subjectOf(finding)), MAX_NAME_CHARACTERS)} ${KINDS[finding.kind]}`;
+  const subject = subjectOf(finding);
+  // A phone shows only the first words, so the name of a site leads.
+  const isBare = finding.site !== undefined && subject.kind === 'domain';
+  return `${plain(isBare ? subject.name : subjectText(subject), MAX_NAME_CHARACTERS)} ${KINDS[finding.kind]}`;
 }

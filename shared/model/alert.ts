@@ -7,7 +7,7 @@ export type ChannelKind = (typeof CHANNEL_KINDS)[number];
 
 /** What a finding, an alert or a mute is about. */
 export interface Subject {
-  /** `cluster`, `node`, `stack`, `service`, `domain`, `data` or `channel`. A later release may know more. */
+  /** `cluster`, `node`, `stack`, `service`, `domain`, `port`, `data` or `channel`. A later release may know more. */
   readonly kind: string;
   /** Empty for the cluster. */
   readonly name: string;
@@ -89,7 +89,7 @@ export interface Suspect extends Fault {
   readonly dueAt: number;
 }
 
-/** The faults that one message has told of. It ends when all of them are gone. */
+/** The faults that one message has told of. It ends when all of them are gone, or all that are about sites. */
 export interface Alert {
   readonly report: AlertReport;
   readonly faults: readonly Fault[];
@@ -106,7 +106,11 @@ export interface EndedFault {
   readonly relapses: number;
 }
 
+/** The end of a mute that has none: the year 9999. Earlier releases keep such a mute too. */
+export const NEVER_ENDS = Date.UTC(9999, 0);
+
 export interface Mute {
+  /** The name of a stack may be a pattern. */
   readonly subject: Subject;
   readonly until: number;
 }

@@ -22,7 +22,7 @@ export interface AlertStatus {
 
 export interface MuteRequest {
   readonly subject: Subject;
-  /** 0 ends the mute. For the whole cluster it ends all mutes. */
+  /** 0 ends the mute, and for the whole cluster all that have an end. `NEVER_ENDS` asks for one without an end. */
   readonly forMs: number;
 }
 

@@ -40,7 +40,10 @@ export function entryOf(finding: FindingJson): FindingEntry {
   };
 }
 
-function routeOf({ Subject: { Kind, Name } }: FindingJson): FindingEntry['route'] {
+function routeOf({ Subject: { Kind, Name }, Site }: FindingJson): FindingEntry['route'] {
+  if (Site !== undefined) {
+    return ['service', Site.Service];
+  }
   switch (Kind) {
     case 'node':
     case 'service':

@@ -8,3 +8,9 @@ it.each([
 ])('the first advice if late is %s, on the way to release %s', (isLate, rollbackTo, first) => {
   expect(adviceAfter({ stack: 's', isLate, isUndone: false, rollbackTo, canGoBack: true })[0]).toMatch(first);
 });
+
+it('after a failed first release, the advice needs no earlier one and no service', () => {
+  const setback = { stack: 's', isLate: false, isUndone: true, rollbackTo: undefined, canGoBack: false };
+  const [advice] = adviceAfter({ ...setback, isFirst: true });
+  expect(advice).toMatch(/^Its services were removed again\. `skein stack logs s`.*`skein stack rm s`\.$/);
+});

@@ -9,6 +9,8 @@ export interface Setback {
   /** The release that a rollback aims at. Without its number, the next rollback would undo this one. */
   readonly rollbackTo: number | undefined;
   readonly canGoBack: boolean;
+  /** The stack had no service before, and no release that worked. */
+  readonly isFirst?: boolean;
 }
 
 /** `stack rm` cancels a rollout too. */
@@ -18,8 +20,21 @@ export function adviceAfterCancel({ stack, canGoBack }: Pick<Setback, 'stack' | 
 }
 
 /** Waiting comes first, because a change cuts a first import short. */
-export function adviceAfter({ stack, isLate, isUndone, rollbackTo, canGoBack }: Setback): readonly string[] {
+export function adviceAfter({
+  stack,
+  isLate,
+  isUndone,
+  rollbackTo,
+  canGoBack,
+  isFirst,
+}: Setback): readonly string[] {
   const back = canGoBack ? `, or go back with \`skein stack rollback ${stack}\`` : '';
+  if (!isLate && isFirst) {
+    const state = isUndone ? 'Its services were removed again. ' : '';
+    return [
+      `${state}\`skein stack logs ${stack}\` shows why it failed. Mend it and deploy again, or run \`skein stack rm ${stack}\`.`,
+    ];
+  }
   if (!isLate) {
     return [
       isUndone ? 'The services run as before. Mend it and deploy again.' : `Mend it and deploy again${back}.`,

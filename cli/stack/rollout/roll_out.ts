@@ -117,7 +117,8 @@ export async function rollOut(
     if (submitted !== undefined) {
       const canGoBack =
         last === undefined ? own.services.length > 0 : releasesAmong(own.data.config).some(isGood);
-      await attend(progress, plan, submitted, flags, { stack, rollbackTo, canGoBack });
+      const isFirst = !canGoBack && own.services.length === 0;
+      await attend(progress, plan, submitted, flags, { stack, rollbackTo, canGoBack, isFirst });
       return 0;
     }
     await takeTurn();
@@ -201,7 +202,7 @@ function leavingQuestion({ leftData: [first, ...others] }: Plan): string {
   return `${first}.${more}\nLeave this data behind?`;
 }
 
-type Ways = Pick<Setback, 'stack' | 'rollbackTo' | 'canGoBack'>;
+type Ways = Pick<Setback, 'stack' | 'rollbackTo' | 'canGoBack' | 'isFirst'>;
 
 /** Follows the rollout, and tells its result. @throws CliError if it fails */
 async function attend(

@@ -64,8 +64,8 @@ export const ROUTE_RULES: Readonly<Record<string, RouteRule>> = {
   'POST /skein/alerts/channels': ADMIN,
   'DELETE /skein/alerts/channels/:name': ADMIN,
   'POST /skein/alerts/channels/:name/test': ADMIN,
-  'POST /skein/alerts/mutes': ADMIN,
-  'DELETE /skein/alerts/mutes': ADMIN,
+  'POST /skein/alerts/mutes': deploy('manager'),
+  'DELETE /skein/alerts/mutes': deploy('manager'),
 
   'GET /swarm': view('cluster', inPart(cluster.SWARM)),
   'POST /swarm/init': ADMIN,

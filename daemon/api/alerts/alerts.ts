@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { AlertList } from '../../../shared/api/alerts.ts';
 import { writeAlert, writeSubject } from '../../../shared/doctor/alert_json.ts';
 import { SkeinError } from '../../../shared/errors.ts';
-import { CHANNEL_KINDS } from '../../../shared/model/alert.ts';
+import { CHANNEL_KINDS, NEVER_ENDS } from '../../../shared/model/alert.ts';
 import type { AlertService, AlertStatus } from '../../../shared/protocol/alerts.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ClusterBackend } from '../backend.ts';
@@ -45,7 +45,7 @@ export function alertRoutes(app: FastifyInstance, { node }: ClusterBackend): voi
   app.post('/skein/alerts/mutes', async (request, reply) => {
     const fields = body(request, 'Mute');
     const subject = { kind: fields.string('Kind') || 'cluster', name: fields.string('Name') };
-    const forMs = Math.ceil(fields.durationMs('Duration'));
+    const forMs = fields.boolean('Forever') ? NEVER_ENDS : Math.ceil(fields.durationMs('Duration'));
     if (forMs <= 0) {
       throw new SkeinError('invalid', 'bad-mute', 'a mute needs a duration above zero');
     }
@@ -73,6 +73,7 @@ function writeStatus({ channels, alerts, mutes }: AlertStatus): AlertList {
     Mutes: mutes.map(({ subject, until }) => ({
       Subject: writeSubject(subject),
       Until: new Date(until).toISOString(),
+      ...(until === NEVER_ENDS && { Forever: true }),
     })),
   };
 }

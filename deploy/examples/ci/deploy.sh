@@ -3,6 +3,7 @@
 #   deploy.sh up BRANCH      deploys the branch
 #   deploy.sh down BRANCH    removes the stack of a branch that is gone, with its volumes
 # The compose file gets the branch's host name as DOMAIN. docs/ci.md of skein explains the variables.
+# To get no alerts for branches, run this once: skein alert mute --for forever --stack 'shop-*'
 set -eu
 
 die() {

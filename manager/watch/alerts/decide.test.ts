@@ -39,6 +39,16 @@ const DOWN = sighting(
   { kind: 'node-absent', severity: 'critical', check: 'nodes', node: 'h2' },
   { services: ['db', 'web'] },
 );
+const SITE = sighting(
+  {
+    kind: 'site-down',
+    severity: 'critical',
+    check: 'sites',
+    subject: { kind: 'domain', name: 'shop.test' },
+    site: { service: 'web', domains: ['shop.test'] },
+  },
+  { group: H2 },
+);
 const disk = (severity: Finding['severity'], problem = 'little') =>
   sighting({ kind: 'disk-short', severity, check: 'disk', node: 'h2', problem }, { witnesses: ['h2'] });
 
@@ -85,6 +95,28 @@ it.each<[string, readonly Stretch[], readonly string[]]>([
       [60, []],
     ],
     ['60 begin #1 node h2 does not answer', '210 end #1 node h2 does not answer'],
+  ],
+  [
+    'a site leads the one alert of its dead node, and what calms down later gives no other',
+    [
+      [100, [DOWN, SITE, failing('web', { group: H2 })]],
+      [200, [WEB]],
+      [400, []],
+    ],
+    ['60 begin #1 shop.test is down', '130 end #1 shop.test is down'],
+  ],
+  [
+    'a node that stays dead after its site is back gets an alert of its own',
+    [
+      [100, [DOWN, SITE]],
+      [400, [DOWN]],
+    ],
+    ['60 begin #1 shop.test is down', '130 end #1 shop.test is down', '430 begin #2 node h2 does not answer'],
+  ],
+  [
+    'a site leads the title of many faults',
+    [[100, [...Array.from({ length: 9 }, (_, at) => failing(`s${at}`)), SITE]]],
+    ['60 begin #1 shop.test is down, and the cluster has 9 more faults'],
   ],
   [
     'an open alert hides no later fault of its node',

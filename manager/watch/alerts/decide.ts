@@ -1,6 +1,7 @@
 // Decides which messages one look at the cluster gives. All that it remembers is in the record, so any leader can go on
 // with it. It knows no store, no clock and no channel. Pure.
-import { DAY_MS, type Finding } from '../../../shared/doctor/finding.ts';
+import { matchesStack } from '../../../shared/api/access.ts';
+import { DAY_MS, isAboutSite, type Finding } from '../../../shared/doctor/finding.ts';
 import {
   type Alert,
   type Fault,
@@ -22,6 +23,8 @@ export const REMINDER_MS = DAY_MS;
 const CALM_MS = [30_000, 5 * 60_000, 30 * 60_000, 2 * 3_600_000] as const;
 /** A fault that comes back within this time after its end is a relapse, ms. */
 export const RELAPSE_MS = 6 * 3_600_000;
+/** When a site is back, the other faults of its alert get so long to end too, ms. Then they are an alert of their own. */
+const AFTERMATH_MS = 5 * 60_000;
 /** More subjects than these in one look share one message. */
 const MAX_MESSAGES_AT_ONCE = 5;
 /** These keep the record within one entry of the log. Further findings wait for room, and critical ones go first. */
@@ -69,9 +72,14 @@ export function decide(watch: Watch, look: Look, now: number): Decision {
   const open = followed.map(({ alert }) => alert).filter((alert) => !over.includes(alert));
   const ended = [
     ...watch.ended.filter(({ endedAt }) => now - endedAt < RELAPSE_MS),
-    ...over.flatMap(({ faults, relapses }) => faults.map(({ id }) => ({ id, endedAt: now, relapses }))),
+    ...over.flatMap((alert) =>
+      decisiveFaults(alert).map(({ id }) => ({ id, endedAt: now, relapses: alert.relapses })),
+    ),
   ].slice(-MAX_ENDED);
-  const suspects = suspectsOf(watch.suspects, idsOf(open), scene);
+  const left = over.flatMap(({ faults, report }) =>
+    faults.map((fault) => ({ ...fault, since: report.since, dueAt: now + AFTERMATH_MS })),
+  );
+  const suspects = suspectsOf([...watch.suspects, ...left], idsOf(open), scene);
   const begun = ripeGroups(suspects, scene)
     .slice(0, MAX_ALERTS - open.length)
     .map((group, index) => begin(group, watch.lastNumber + index + 1, ended, now));
@@ -97,7 +105,19 @@ export function calmMs(relapses: number): number {
 }
 
 export function isMuted(mutes: readonly Mute[], scopes: readonly Subject[]): boolean {
-  return mutes.some(({ subject }) => [WHOLE_CLUSTER, ...scopes].some((one) => isSameSubject(one, subject)));
+  return mutes.some(({ subject }) => [WHOLE_CLUSTER, ...scopes].some((scope) => covers(subject, scope)));
+}
+
+/** The mute of stacks may have a pattern, as a grant has. */
+function covers(muted: Subject, scope: Subject): boolean {
+  const areStacks = muted.kind === 'stack' && scope.kind === 'stack';
+  return areStacks ? matchesStack(muted.name, scope.name) : isSameSubject(muted, scope);
+}
+
+/** An alert with a site in its title ends when its sites are back, also if the dead host stays dead. */
+function decisiveFaults({ faults }: Alert): readonly Fault[] {
+  const ofSites = faults.filter(({ id }) => isAboutSite(id));
+  return ofSites.length > 0 ? ofSites : faults;
 }
 
 function idsOf(alerts: readonly Alert[]): ReadonlySet<string> {
@@ -111,13 +131,15 @@ function isUnknown({ witnesses }: Fault, { isSettled, unexamined }: Scene): bool
 function follow(alert: Alert, scene: Scene): { readonly alert: Alert; readonly notice?: Notice } {
   const { now, byId, mutes, isSettled } = scene;
   const present = alert.faults.map(({ id }) => byId.get(id)).filter((one) => one !== undefined);
-  if (present.length === 0 && !alert.faults.some((fault) => isUnknown(fault, scene))) {
+  const decisive = decisiveFaults(alert);
+  const isSeen = decisive.some(({ id }) => byId.has(id));
+  if (!isSeen && !decisive.some((fault) => isUnknown(fault, scene))) {
     const clearSince = alert.clearSince || now;
     return now - clearSince < calmMs(alert.relapses)
       ? { alert: { ...alert, clearSince } }
       : { alert, notice: { event: 'end', at: clearSince, report: alert.report } };
   }
-  if (!isSettled || (present.length === 0 && alert.clearSince > 0)) {
+  if (!isSettled || (!isSeen && alert.clearSince > 0)) {
     return { alert };
   }
   const lasting = { ...alert, clearSince: 0 };

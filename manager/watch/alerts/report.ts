@@ -19,8 +19,9 @@ const MAX_COMMAND_CHARACTERS = 400;
 const MAX_COMMANDS = 3;
 const MAX_SERVICES = 50;
 
-/** Causes come before what follows from them. The first finding of an alert gives its title. */
+/** What visitors suffer leads. Then causes come before what follows from them. The first finding of an alert gives its title. */
 const ORDER: readonly Check[] = [
+  'sites',
   'nodes',
   'disk',
   'managers',
@@ -51,6 +52,7 @@ export function reportOf({ number, since, services, subject, findings }: ReportW
   const isOwn = (finding: Finding) => subject !== undefined && isSameSubject(subjectOf(finding), subject);
   const sorted = findings.toSorted(
     (a, b) =>
+      Number(b.site !== undefined) - Number(a.site !== undefined) ||
       Number(isOwn(b)) - Number(isOwn(a)) ||
       a.severity.localeCompare(b.severity) ||
       ORDER.indexOf(a.check) - ORDER.indexOf(b.check),
@@ -59,10 +61,7 @@ export function reportOf({ number, since, services, subject, findings }: ReportW
   const [first] = sorted;
   return {
     number,
-    title:
-      subject === undefined || first === undefined
-        ? `the cluster has ${counted(findings.length, 'fault')}`
-        : titleOf(first),
+    title: subject === undefined || first === undefined ? titleOfMany(sorted) : titleOf(first),
     subject: subject ?? WHOLE_CLUSTER,
     isCritical: findings.some(({ severity }) => severity === 'critical'),
     since,
@@ -70,6 +69,13 @@ export function reportOf({ number, since, services, subject, findings }: ReportW
     omitted: findings.length - shown.length,
     services: services.slice(0, MAX_SERVICES),
   };
+}
+
+function titleOfMany(findings: readonly Finding[]): string {
+  const [first] = findings;
+  return first?.site === undefined
+    ? `the cluster has ${counted(findings.length, 'fault')}`
+    : `${titleOf(first)}, and the cluster has ${counted(findings.length - 1, 'more fault')}`;
 }
 
 function fitting(findings: readonly Finding[]): readonly AlertFinding[] {

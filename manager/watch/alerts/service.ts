@@ -1,31 +1,21 @@
 // The calls on alerts, as the leader answers them. It checks and stores. Only a test sends by itself.
 import { CHANNEL_NAME, CHANNEL_NAME_RULE } from '../../../shared/api/alerts.ts';
-import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
-import { DAY_MS } from '../../../shared/doctor/finding.ts';
 import { errorMessage } from '../../../shared/errors.ts';
-import {
-  type AlertReport,
-  type Channel,
-  type ChannelSpec,
-  isSameSubject,
-  type Subject,
-  subjectText,
-  WHOLE_CLUSTER,
-} from '../../../shared/model/alert.ts';
-import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import type { AlertReport, Channel, ChannelSpec } from '../../../shared/model/alert.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import type { AlertService, AlertStatus, MuteRequest, Outage } from '../../../shared/protocol/alerts.ts';
 import type { Reference } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
+import { wardenOf } from '../../access/warden.ts';
 import { readCertificates } from '../../certificates/bundle.ts';
-import { nameTaken, notFound, notSupported } from '../../control/errors.ts';
-import { resolve } from '../../control/reference.ts';
+import { nameTaken, notSupported } from '../../control/errors.ts';
 import type { RaftNode } from '../../raft/api.ts';
 import type { ReadView, Store } from '../../store/api.ts';
 import { clusterOf } from '../../store/the_cluster.ts';
 import { checkAddress } from './channels/address.ts';
 import type { Send } from './channels/api.ts';
-import { badChannel, badMute, channelFailed, noSuchChannel } from './errors.ts';
+import { badChannel, channelFailed, noSuchChannel } from './errors.ts';
+import { mutesAfter } from './mutes.ts';
 import { outageReportOf } from './outage.ts';
 import {
   channelOf,
@@ -40,9 +30,6 @@ import {
 } from './records.ts';
 
 const MAX_CHANNELS = 20;
-const MAX_MUTES = 100;
-/** A mute that nobody remembers must end. */
-const MAX_MUTE_DAYS = 30;
 
 export interface AlertCallsDependencies {
   readonly store: Store;
@@ -119,30 +106,11 @@ export class AlertCalls implements AlertService {
     }
   }
 
-  async mute({ subject: asked, forMs }: MuteRequest): Promise<void> {
-    if (forMs < 0 || forMs > MAX_MUTE_DAYS * DAY_MS) {
-      throw badMute(`a mute lasts at most ${MAX_MUTE_DAYS} days`);
-    }
+  async mute(request: MuteRequest, { peer }: CallContext): Promise<void> {
     await this.dependencies.store.update((tx) => {
-      if (!hasChannels(tx)) {
-        throw badMute('there is no channel, so nothing is sent: see `skein alert add --help`');
-      }
+      const warden = wardenOf(tx, peer, tx.now);
       const watch = watchOf(tx);
-      const standing = watch.mutes.filter(({ until }) => until > tx.now);
-      // The subject of a mute may be gone by now.
-      const subject = standing.some((one) => isSameSubject(one.subject, asked)) ? asked : named(tx, asked);
-      const endsAll = forMs === 0 && isSameSubject(subject, WHOLE_CLUSTER);
-      const others = standing.filter((one) => !endsAll && !isSameSubject(one.subject, subject));
-      if (forMs === 0 && !endsAll && others.length === standing.length) {
-        throw badMute(`${subjectText(subject)} has no mute of its own: see \`skein alert ls\``);
-      }
-      if (others.length >= MAX_MUTES) {
-        throw badMute(`a cluster has at most ${MAX_MUTES} mutes: end some with \`skein alert unmute\``);
-      }
-      putWatch(tx, {
-        ...watch,
-        mutes: forMs === 0 ? others : [...others, { subject, until: tx.now + forMs }],
-      });
+      putWatch(tx, { ...watch, mutes: mutesAfter(request, { view: tx, warden, now: tx.now }) });
     });
   }
 
@@ -174,30 +142,6 @@ function existing(view: ReadView, name: string): Channel {
     throw noSuchChannel(name);
   }
   return channel;
-}
-
-/** With the name that findings have. A mistyped one would mute nothing. */
-function named(view: ReadView, { kind, name }: Subject): Subject {
-  switch (kind) {
-    case 'cluster':
-      if (name !== '') {
-        throw badMute('a mute with a name needs a kind: node, stack or service');
-      }
-      return WHOLE_CLUSTER;
-    case 'node':
-      return { kind, name: nameOf(resolve(view, 'node', name)) };
-    case 'service':
-      return { kind, name: resolve(view, 'service', name).spec.name };
-    case 'stack': {
-      const objects = [...view.all('service'), ...view.all('config')];
-      if (!objects.some(({ spec }) => spec.labels[STACK_LABEL] === name)) {
-        throw notFound('stack', name);
-      }
-      return { kind, name };
-    }
-    default:
-      throw badMute('a mute is for the cluster, a node, a stack or a service');
-  }
 }
 
 function testReport({ name }: Channel, now: number): AlertReport {

@@ -43,32 +43,51 @@ export function sightingsOf(all: readonly Finding[], surroundings: Surroundings)
   const { view } = surroundings;
   const findings = all.filter(({ severity, isAdvice }) => severity !== 'note' && !isAdvice);
   const culprits = culpritsOf(findings, surroundings);
-  const failedStacks = new Set(
-    findings.filter(({ check }) => check === 'stacks').map((one) => subjectOf(one).name),
-  );
+  // The faults of a stack share a message if its deploy has failed, or if its visitors suffer.
+  const troubledStacks = new Set([
+    ...findings.filter(({ check }) => check === 'stacks').map((one) => subjectOf(one).name),
+    ...findings.filter(({ site }) => site !== undefined).map((one) => stackOf(serviceOf(one, view))),
+  ]);
+  troubledStacks.delete('');
   const busy = busyServices(surroundings);
   const sightings = new Map<string, Sighting>();
   for (const finding of findings.toSorted((a, b) => a.severity.localeCompare(b.severity))) {
     const id = identityOf(finding);
-    const subject = subjectOf(finding);
-    const [service] = subject.kind === 'service' ? view.byName('service', subject.name) : [];
+    const subject = ownerOf(finding);
+    const service = serviceOf(finding, view);
     if (sightings.has(id) || (service !== undefined && isOneOff(service.spec))) {
       continue;
     }
     const stack = { kind: 'stack', name: stackOf(service) };
     const culprit = culprits.find((one) => isCausedBy(one, finding, stack.name));
-    const group = culprit?.subject ?? (failedStacks.has(stack.name) ? stack : subject);
+    const group = culprit?.subject ?? (troubledStacks.has(stack.name) ? stack : subject);
     sightings.set(id, {
       id,
       witnesses: finding.witnesses ?? [],
       finding,
       group,
-      scopes: [subject, stack, group],
+      scopes: [subject, stack, group, ...stacksOfDomain(subject, view)],
       isExcused: service !== undefined && !culprit?.isDown && busy(service),
       services: culprit?.isDown && finding.check === 'nodes' ? [...culprit.services].sort() : [],
     });
   }
   return [...sightings.values()];
+}
+
+/** A site is muted, excused and grouped with its service. */
+function ownerOf(finding: Finding): Subject {
+  return finding.site === undefined ? subjectOf(finding) : { kind: 'service', name: finding.site.service };
+}
+
+function serviceOf(finding: Finding, view: ReadView): Service | undefined {
+  const { kind, name } = ownerOf(finding);
+  return kind === 'service' ? view.byName('service', name)[0] : undefined;
+}
+
+/** The mute of a preview also silences the trouble with its certificate. */
+function stacksOfDomain({ kind, name }: Subject, view: ReadView): readonly Subject[] {
+  const services = kind === 'domain' ? view.servicesByDomain(name) : [];
+  return services.map((service) => ({ kind: 'stack', name: stackOf(service) }));
 }
 
 function stackOf(service: Service | undefined): string {
@@ -107,7 +126,11 @@ function culpritOf(node: Node, { view, copies }: Surroundings): Culprit {
 }
 
 function isCausedBy(culprit: Culprit, finding: Finding, stack: string): boolean {
-  const { kind, name } = subjectOf(finding);
+  const { kind, name } = ownerOf(finding);
+  // The site has lost its last entry node.
+  if (finding.site !== undefined && finding.node === culprit.subject.name) {
+    return true;
+  }
   switch (kind) {
     case 'node':
       return name === culprit.subject.name;

@@ -4,19 +4,29 @@ import { RELEASE_LABEL, RELEASE_STATE_LABEL } from '../../../shared/api/stack_hi
 import { checkChannels } from '../../../shared/doctor/alert_checks.ts';
 import type { NodeFacts } from '../../../shared/doctor/facts.ts';
 import { silentLogger } from '../../../shared/log.ts';
-import { type ChannelKind, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
+import { type ChannelKind, NEVER_ENDS, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { grantOf } from '../../../test/support/grant_of.ts';
 import { memoryStore } from '../../../test/support/memory_store.ts';
-import { cluster, config, node, service, serviceSpec } from '../../../test/support/objects.ts';
+import {
+  cluster,
+  config,
+  containerSpec,
+  node,
+  service,
+  serviceSpec,
+  task,
+  taskSpec,
+} from '../../../test/support/objects.ts';
 import { soundFacts } from '../../../test/support/sound_facts.ts';
 import { VirtualClock } from '../../../test/support/virtual_clock.ts';
 import { FindingKeeper } from '../findings/keeper.ts';
 import { type Happening, happeningsOf } from '../overview/happenings.ts';
 import { VolumePlaces } from '../../store/volume_places.ts';
 import type { Letter, Send } from './channels/api.ts';
-import { titleOf } from './channels/words.ts';
+import { bodyOf, titleOf } from './channels/words.ts';
 import { channelFailed, messageRefused } from './errors.ts';
 import { putWatch, skipUsedSerials, watchOf } from './records.ts';
 import { outageReportOf } from './outage.ts';
@@ -80,7 +90,13 @@ async function scene(...channels: readonly string[]) {
         : { ...soundFacts(clock.now(), nodeId === 'h1' ? world.freeOnH1 : undefined), ...over };
     },
   });
-  const watcher = new AlertWatcher({ store, clock, log: silentLogger, send, findings });
+  const logs = {
+    async *subscribe() {
+      const line = { nodeId: 'h2', serviceId: 'web', taskId: 't', timestamp: 0, nanos: 0 };
+      yield { ...line, stream: 'stderr', data: Buffer.from('\u001b[31mno login with hunter22\n') } as const;
+    },
+  };
+  const watcher = new AlertWatcher({ store, clock, log: silentLogger, send, findings, logs });
   await watcher.start();
   onTestFinished(() => watcher.stop());
   const calls = new AlertCalls({ store, raft: { readBarrier: async () => undefined }, send });
@@ -286,12 +302,87 @@ it('a mute holds back the alerts of its stack until it is ended', async () => {
   const { store, calls, pass, got } = await scene('phone');
   const spec = serviceSpec({ name: 'shop_web', labels: { [STACK_LABEL]: 'shop' } });
   await store.update((tx) => tx.create('service', service({ id: 'web', spec })));
-  await calls.mute({ subject: { kind: 'stack', name: 'shop' }, forMs: 3_600_000 });
+  await calls.mute({ subject: { kind: 'stack', name: 'shop' }, forMs: 3_600_000 }, CONTEXT);
   await pass(300);
   expect(got('phone')).toEqual([]);
-  await calls.mute({ subject: WHOLE_CLUSTER, forMs: 0 });
+  await calls.mute({ subject: WHOLE_CLUSTER, forMs: 0 }, CONTEXT);
   await pass(70);
   expect(got('phone')).toEqual(['WARNING: service shop_web has a fault']);
+});
+
+/** A service of the stack with a published port, whose only task on h2 has failed. */
+function breakSite(store: Awaited<ReturnType<typeof scene>>['store'], stack: string) {
+  const port = { name: '', protocol: 'tcp', target: 80, published: 8080, mode: 'ingress' } as const;
+  const spec = serviceSpec({
+    name: `${stack}_web`,
+    labels: { [STACK_LABEL]: stack },
+    endpoint: { mode: 'vip', ports: [port] },
+  });
+  const one = task({
+    id: 't',
+    nodeId: 'h2',
+    spec: taskSpec({ container: containerSpec({ env: ['KEY=hunter22'] }) }),
+  });
+  const container = { containerId: 'c', pid: 0, exitCode: 1 };
+  const record = config({ id: 'release' });
+  const labels = { [STACK_LABEL]: stack, [RELEASE_LABEL]: '1', [RELEASE_STATE_LABEL]: 'failed' };
+  return store.update((tx) => {
+    tx.create('service', service({ id: 'web', spec }));
+    tx.create('task', { ...one, status: { ...one.status, state: 'failed', error: 'exit 1', container } });
+    tx.create('config', { ...record, spec: { ...record.spec, labels } });
+  });
+}
+
+it('a broken release of a site is one critical message, whose log no role can read in the cluster', async () => {
+  const { store, world, calls, pass, got } = await scene('phone');
+  await breakSite(store, 'shop');
+  await pass(120);
+  expect(got('phone')).toEqual(['CRITICAL: port 8080 is down']);
+  expect(bodyOf(world.letters[0]?.[1] ?? expect.fail())).toMatch(
+    /^port 8080 is down\. .*\nRun: skein service logs .*\n\| no login with <hidden>\n.*`skein stack rm shop`.*\nRun: skein stack logs shop/s,
+  );
+  expect(JSON.stringify(await calls.getStatus(CONTEXT))).not.toContain('no login');
+});
+
+it('the role deploy mutes its previews for good, and nothing else', async () => {
+  const { store, calls, pass, got } = await scene('phone');
+  const grant = grantOf('ci', { role: 'deploy', stacks: ['shop-*', 'blog'] });
+  await store.update((tx) => {
+    tx.create('access', grant);
+    tx.create(
+      'service',
+      service({
+        id: 'other',
+        spec: serviceSpec({ name: 'other', mode: { kind: 'replicated', replicas: 0 } }),
+      }),
+    );
+  });
+  const mute = (kind: string, name: string, forMs: number) =>
+    calls.mute(
+      { subject: { kind, name }, forMs },
+      { ...CONTEXT, peer: { kind: 'local', grantId: grant.id } },
+    );
+  const foreign = [
+    'stack shop',
+    'stack shop*',
+    'stack blog*',
+    'stack *',
+    'service other',
+    'node h2',
+    'cluster ',
+  ];
+  for (const [kind = '', name = ''] of foreign.map((text) => text.split(' '))) {
+    await expect(mute(kind, name, 1_000)).rejects.toMatchObject({ kind: 'denied' });
+    await expect(mute(kind, name, 0)).rejects.toMatchObject({ kind: 'denied' });
+  }
+  await mute('stack', 'shop-*', NEVER_ENDS);
+  await calls.mute({ subject: WHOLE_CLUSTER, forMs: 0 }, CONTEXT);
+  await breakSite(store, 'shop-cart');
+  await pass(300);
+  expect(got('phone')).toEqual([]);
+  await mute('stack', 'shop-*', 0);
+  await pass(70);
+  expect(got('phone')).toEqual(['CRITICAL: port 8080 is down']);
 });
 
 it('a failed release is an alert until a later one is good, or its stack is removed', async () => {
@@ -367,13 +458,15 @@ it('the first channel hears of what began while only a heartbeat existed', async
 
 it('wrong calls say what to do, and no answer has an address', async () => {
   const { store, calls, add } = await scene('phone');
-  const mute = (kind: string, name: string, forMs = 1) => calls.mute({ subject: { kind, name }, forMs });
+  const mute = (kind: string, name: string, forMs = 1) =>
+    calls.mute({ subject: { kind, name }, forMs }, CONTEXT);
   await expect(add('phone')).rejects.toThrow('skein alert rm phone');
   await expect(add('https://a.test/sesame')).rejects.toThrow(/^the name of a channel has/);
   await expect(calls.removeChannel({ ref: 'other' })).rejects.toThrow('there is no channel other');
   await expect(mute('node', 'h9')).rejects.toThrow('h9 not found');
   await expect(mute('stack', 'shop')).rejects.toThrow('shop not found');
   await expect(mute('node', 'h2', 0)).rejects.toThrow('has no mute');
+  await expect(mute('cluster', '', NEVER_ENDS)).rejects.toThrow('Only one of stacks');
   await expect(mute('node', 'h2', 1e12)).rejects.toThrow('at most 30 days');
   await store.update((tx) => tx.create('node', node({ id: 'old', role: 'manager' })));
   await expect(add('mail')).rejects.toThrow('upgrade old first');

@@ -3,14 +3,17 @@
 import { PassLoop } from '../../../shared/async/pass_loop.ts';
 import type { Timer } from '../../../shared/clock.ts';
 import type { Finding } from '../../../shared/doctor/finding.ts';
+import { titleOf } from '../../../shared/doctor/title.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
 import type { Watch } from '../../../shared/model/alert.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { DataCopy } from '../../../shared/protocol/data.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
+import type { Letter, Send } from './channels/api.ts';
 import { Courier, type CourierDependencies } from './courier.ts';
 import { type Decision, decide, type Look } from './decide.ts';
+import { type LastWordsDependencies, lastWordsOf } from './last_words.ts';
 import { hasChannels, putWatch, watchOf } from './records.ts';
 import { sightingsOf } from './sightings.ts';
 
@@ -30,6 +33,7 @@ interface Listed {
 }
 
 export interface WatcherDependencies extends CourierDependencies {
+  readonly logs: LastWordsDependencies['logs'];
   readonly findings: { look(signal: AbortSignal): Promise<Listed> };
 }
 
@@ -38,6 +42,8 @@ export class AlertWatcher implements Startable {
   private readonly ending = new AbortController();
   private readonly loop: PassLoop;
   private readonly courier: Courier;
+  /** Those of the last look. */
+  private findings: readonly Finding[] = [];
   private isLooking = false;
   /** What was decided while the disk had no room for it. */
   private unstored: Pick<Watch, 'suspects' | 'alerts' | 'ended' | 'lastNumber'> | undefined;
@@ -48,7 +54,9 @@ export class AlertWatcher implements Startable {
   constructor(dependencies: WatcherDependencies) {
     const { clock, log } = dependencies;
     this.dependencies = dependencies;
-    this.courier = new Courier(dependencies, { signal: this.ending.signal });
+    const send: Send = async (channel, letter, signal) =>
+      dependencies.send(channel, letter && (await this.withLastWords(letter, signal)), signal);
+    this.courier = new Courier({ ...dependencies, send }, { signal: this.ending.signal });
     this.loop = new PassLoop({ clock, log, pass: () => this.pass() }, { gapMs: 0, retryMs: LOOK_MS });
   }
 
@@ -82,6 +90,7 @@ export class AlertWatcher implements Startable {
     try {
       const listed = await findings.look(this.ending.signal);
       const look = this.lookOf(listed);
+      this.findings = listed.findings;
       if (this.hasNoRoom(listed)) {
         this.recordInMemory(look);
       } else {
@@ -94,6 +103,16 @@ export class AlertWatcher implements Startable {
     }
     this.timer?.cancel();
     this.timer = clock.after(LOOK_MS, () => this.loop.wake());
+  }
+
+  /** Adds the log of the site that the title names, while that site still suffers. */
+  private async withLastWords(letter: Letter, signal: AbortSignal): Promise<Letter> {
+    const leads = (finding: Finding) =>
+      finding.site !== undefined && letter.report.title.startsWith(titleOf(finding));
+    const site = letter.event === 'end' ? undefined : this.findings.find(leads)?.site;
+    return site === undefined
+      ? letter
+      : { ...letter, lastWords: await lastWordsOf(this.dependencies, site.service, signal) };
   }
 
   private lookOf({ findings, copies, unexamined, upTo }: Listed): Look {

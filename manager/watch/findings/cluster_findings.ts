@@ -33,6 +33,7 @@ export interface ClusterFindingsDependencies {
 export interface ClusterFindings {
   readonly findings: readonly Finding[];
   readonly copies: readonly DataCopy[];
+  readonly domains: DomainList;
 }
 
 export async function clusterFindings(
@@ -62,7 +63,7 @@ export async function clusterFindings(
     channels: channelViews(view),
     grants: grantsAmong(view.all('access')),
   };
-  return { findings: checkCluster(cluster, store.now()), copies };
+  return { findings: checkCluster(cluster, store.now()), copies, domains };
 }
 
 async function reportedData(

@@ -6,6 +6,7 @@ import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import type { FindingList } from '../../../shared/api/findings.ts';
 import { writeFindings } from '../../../shared/doctor/finding_list.ts';
+import { checkAnswers } from '../../../shared/doctor/site_checks.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { ExamineRequest, FindingService } from '../../../shared/protocol/findings.ts';
@@ -96,10 +97,11 @@ export class FindingKeeper implements FindingService, Startable {
   private withNodes({ at, version, ...ofStore }: StoreLook): KeptFindings {
     const { store, clock } = this.dependencies;
     const ofNodes = this.rounds.judge();
+    const ofAnswers = checkAnswers(ofStore.domains, ofNodes.siteAnswers, ofStore.findings);
     return {
       ...ofStore,
       ...ofNodes,
-      findings: [...ofStore.findings, ...ofNodes.findings],
+      findings: [...ofAnswers, ...ofStore.findings, ...ofNodes.findings],
       upTo: version === store.version ? clock.monotonic() : at,
     };
   }

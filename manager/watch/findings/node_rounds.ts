@@ -3,7 +3,7 @@ import { eachOf } from '../../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { checkImages, imagesFor, nameOf, unexamined } from '../../../shared/doctor/cluster_checks.ts';
-import type { NodeFacts } from '../../../shared/doctor/facts.ts';
+import type { NodeFacts, SiteAnswers } from '../../../shared/doctor/facts.ts';
 import type { Finding } from '../../../shared/doctor/finding.ts';
 import { checkClocks, checkPorts, type Examined } from '../../../shared/doctor/link_checks.ts';
 import { checkNode } from '../../../shared/doctor/node_checks.ts';
@@ -39,6 +39,8 @@ export interface NodeRoundsDependencies {
 
 export interface NodeFindings {
   readonly findings: readonly Finding[];
+  /** Of all entry nodes. Only the domains of the store tell what they mean. */
+  readonly siteAnswers: readonly SiteAnswers[];
   readonly examinedNodes: number;
   /** Host names. */
   readonly unexamined: ReadonlySet<string>;
@@ -83,6 +85,7 @@ export class NodeRounds {
         ...checkClocks(examined).map(seenByItsNode),
         ...checkPorts(examined, ({ nodeId }) => names.get(nodeId)),
       ],
+      siteAnswers: examined.flatMap(({ facts }) => facts.siteAnswers ?? []),
       examinedNodes: examined.length,
       unexamined: new Set(silent.map(nameOf)),
       freeBytesOf: (nodeId) => this.answers.get(nodeId)?.examined?.facts.disk.freeBytes,

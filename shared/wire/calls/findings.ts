@@ -24,6 +24,8 @@ export const findingList = bytesCodec(
       problem: finding.Problem,
       command: finding.Command,
       otherwise: finding.Otherwise ?? [],
+      siteService: finding.Site?.Service ?? '',
+      siteDomains: finding.Site?.Domains ?? [],
     })),
   }),
   ({ examinedNodes, findings }): FindingList => ({
@@ -39,6 +41,7 @@ export const findingList = bytesCodec(
       Kind: wire.kind,
       Title: wire.title,
       Subject: { Kind: wire.subject?.kind ?? '', Name: wire.subject?.name ?? '' },
+      ...(wire.siteService !== '' && { Site: { Service: wire.siteService, Domains: wire.siteDomains } }),
     })),
   }),
 );

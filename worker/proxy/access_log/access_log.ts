@@ -1,11 +1,13 @@
-// Takes the lines of HAProxy's access log. It counts the duration of each request, and hands its text to the node's logs.
+// Takes the lines of HAProxy's access log. It counts the duration and the outcome of each request, and hands its text to the node's logs.
 import { hasLatency, requestText } from '../../../shared/api/request_line.ts';
 import type { Clock } from '../../../shared/clock.ts';
+import type { SiteAnswers } from '../../../shared/doctor/facts.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { Histogram } from '../../../shared/metrics/histogram.ts';
 import type { LoggedService, ProxyRoute, RequestKeeper } from '../api.ts';
 import { idWord } from '../words.ts';
+import { AnswerTally } from './answer_tally.ts';
 import { type LineTaker, readLine } from './lines.ts';
 import { Receiver } from './receiver.ts';
 
@@ -24,6 +26,7 @@ export class AccessLog {
   private readonly dependencies: AccessLogDependencies;
   /** By the service's id. */
   private readonly durations = new Map<string, Histogram>();
+  private tallies: ReadonlyMap<string, AnswerTally> = new Map();
   private services: ReadonlyMap<string, LoggedService> = new Map();
   /** The service of each lent route, by the word that HAProxy has for the route. */
   private lenders: ReadonlyMap<string, string> = new Map();
@@ -73,6 +76,7 @@ export class AccessLog {
         this.durations.delete(id);
       }
     }
+    this.tallies = new Map([...services.keys()].map((id) => [id, this.tallies.get(id) ?? new AnswerTally()]));
     this.dependencies.keeper.name(this.services);
   }
 
@@ -90,14 +94,25 @@ export class AccessLog {
     return new Map(named);
   }
 
+  /** Of the services with recent requests, the worst first. */
+  answers(): readonly SiteAnswers[] {
+    const now = this.dependencies.clock.monotonic();
+    return [...this.tallies]
+      .map(([id, tally]) => ({ service: this.services.get(id)?.serviceName ?? '', ...tally.read(now) }))
+      .filter(({ answers }) => answers > 0)
+      .sort((a, b) => b.errors - a.errors);
+  }
+
   private take(lines: readonly string[]): void {
-    const { keeper } = this.dependencies;
+    const { keeper, clock } = this.dependencies;
+    const now = clock.monotonic();
     const taker: LineTaker = {
       request: (word, isLogged, time, request) => {
         const serviceId = this.lenders.get(word) ?? word;
         if (hasLatency(request)) {
           this.durationsOf(serviceId)?.add(request.DurationMs);
         }
+        this.tallies.get(serviceId)?.add(request, now);
         if (isLogged) {
           keeper.add(serviceId, time, requestText(request));
         }

@@ -6,6 +6,8 @@ export interface Letter extends AlertMessage {
   readonly clusterId: string;
   /** Earlier messages that this channel has refused, or that were dropped while it was down. */
   readonly missed: number;
+  /** The end of the log of the site that the title names. */
+  readonly lastWords?: readonly string[];
 }
 
 /**

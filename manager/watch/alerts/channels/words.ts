@@ -21,10 +21,14 @@ export function titleOf({ event, report }: Letter): string {
 export function bodyOf(letter: Letter, fits: (text: string) => boolean = () => true): string {
   const { event, report, missed, clusterId } = letter;
   const services = report.services.length === 0 ? [] : [`Its services: ${report.services.join(', ')}.`];
-  const paragraphs = event === 'end' ? [] : [...report.findings.map(paragraphOf), ...services];
+  const findings = report.findings.map(paragraphOf);
+  // The message about a site begins with its name, and its log comes before the other findings.
+  const site = event !== 'end' && report.findings[0]?.check === 'sites' ? findings.splice(0, 1) : [];
+  const paragraphs = event === 'end' ? [] : [...logOf(letter), ...findings, ...services];
   const textWith = (count: number) => {
     const hasMore = count < paragraphs.length || (event !== 'end' && report.omitted > 0);
     return [
+      ...site,
       opening(letter),
       ...paragraphs.slice(0, count),
       ...(hasMore ? ['There is more. Run: skein doctor'] : []),
@@ -53,6 +57,11 @@ function opening({ event, at, report: { since } }: Letter): string {
 function paragraphOf({ node, problem, commands }: AlertFinding): string {
   const first = node === '' ? 'Run' : `Run on ${node}`;
   return [problem, ...commands.map((line, index) => `${index === 0 ? first : 'Or run'}: ${line}`)].join('\n');
+}
+
+function logOf({ lastWords = [] }: Letter): readonly string[] {
+  const lines = lastWords.map((line) => `| ${line}`);
+  return lines.length === 0 ? [] : [['The end of its log:', ...lines].join('\n')];
 }
 
 function timeText(time: number): string {

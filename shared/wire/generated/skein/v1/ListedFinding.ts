@@ -12,6 +12,8 @@ export interface ListedFinding {
   'problem'?: (string);
   'command'?: (string);
   'otherwise'?: (string)[];
+  'siteService'?: (string);
+  'siteDomains'?: (string)[];
 }
 
 export interface ListedFinding__Output {
@@ -24,4 +26,6 @@ export interface ListedFinding__Output {
   'problem': (string);
   'command': (string);
   'otherwise': (string)[];
+  'siteService': (string);
+  'siteDomains': (string)[];
 }
