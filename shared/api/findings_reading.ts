@@ -38,7 +38,7 @@ export function isAboutDomain({ Subject, Site }: FindingJson, { Name }: Pick<Lis
   return Site?.Domains.includes(Name) ?? (Subject.Kind === 'domain' && Subject.Name === Name);
 }
 
-/** A finding about a domain counts for the service behind it. @param domains all of the cluster */
+/** A finding about a domain or port counts for the service behind it. @param domains all of the cluster */
 export function isAboutService(
   finding: FindingJson,
   { ID, Name }: Named,

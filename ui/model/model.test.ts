@@ -133,6 +133,7 @@ test.each([
   ['a note', [finding('note', 'service', 'web')], {}],
   ['a stack of the same name', [finding('warning', 'stack', 'web')], {}],
   ['a node by its name', [finding('critical', 'node', 'h1')], { a: 'bad' }],
+  ['a port', [{ ...finding('critical', 'port', '80'), Site: { Service: 'web', Domains: [] } }], { s: 'bad' }],
   ['a node by its id', [finding('warning', 'node', 'a')], { a: 'warn' }],
   [
     'a domain',
