@@ -100,6 +100,16 @@ describe('a home', () => {
     expect(nodes.disk('clone').mounted.get('data')?.note?.isLeft).toBe(true);
   });
 
+  it('follows its host as a released copy, also beside a clone with its mark', async () => {
+    await stopWriter();
+    await nodes.boot('clone', nodes.disk('n1').copy());
+    const disk = nodes.unplug('n1');
+    await goDown('n1');
+    await nodes.loops.api.releaseData({ names: ['data'], node: '', dryRun: false }, CONTEXT);
+    await nodes.boot('again', disk);
+    expect(copies()).toEqual({ again: 'left', clone: 'left' });
+  });
+
   it.each(['deleted', 'not mounted'])('does not follow a clone whose copy is %s', async (fate) => {
     const clone = nodes.disk('n1').copy();
     const note = clone.noteFile.get('data');

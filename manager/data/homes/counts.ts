@@ -39,8 +39,11 @@ export function countsOn(view: ReadView, nodeId: Id): readonly CopyCount[] {
 
 /** The highest counter that a home with this mark has reported. 0 until the mark counts. */
 export function lastCount(view: ReadView, name: string, mark: DataMark): number {
-  const counts = copiesOf(view, name).map(({ nodeId }) => byName(countsOn(view, nodeId)).get(name));
-  return Math.max(0, ...counts.map((counted) => countOf(counted, mark)));
+  return Math.max(0, ...copiesOf(view, name).map(({ nodeId }) => storedCount(view, name, nodeId, mark)));
+}
+
+export function storedCount(view: ReadView, name: string, nodeId: Id, mark: DataMark): number {
+  return countOf(byName(countsOn(view, nodeId)).get(name), mark);
 }
 
 /** True if the node sees a disk with this mark, and that is an older copy. */

@@ -12,7 +12,7 @@ import {
 } from '../../../shared/model/volumes/mark.ts';
 import { type Copy, markOf } from '../../../shared/model/volumes/volume.ts';
 import { isNodeAway } from './absent_nodes.ts';
-import { carryCount, isBehind, lastCount } from './counts.ts';
+import { carryCount, isBehind, lastCount, storedCount } from './counts.ts';
 import { confirmed, type HomeWriter, leftBehind } from './marks.ts';
 import { stopUsers } from './release.ts';
 import { changeHome, noRecord } from './change_home.ts';
@@ -122,8 +122,10 @@ function caseOf(on: HomeWriter, nodeId: Id, told: NodeMark): Case {
   const local = copiesOf(on.tx, name).filter(({ storage }) => storage === 'local');
   const kin = local.filter((copy) => markOf(copy)?.id === mark.id);
   const homes = kin.filter(({ state }) => state === 'home');
-  // A clone that was left has the mark of the home, so the home comes first.
-  const former = [...homes, ...kin].find((copy) => copy.nodeId !== nodeId && hasMark(copy, mark));
+  // A clone that was left has the mark of the home. So the home comes first, or the former home with its higher counter.
+  const countOn = ({ nodeId }: Copy) => storedCount(on.tx, name, nodeId, mark);
+  const byCounter = kin.toSorted((a, b) => countOn(b) - countOn(a));
+  const former = [...homes, ...byCounter].find((copy) => copy.nodeId !== nodeId && hasMark(copy, mark));
   // A restored state may know the data only as a plan.
   const others = kin.filter((copy) => copy.state === 'left' || isEarlierMark(copy.nextMark, mark));
   const [newest] = (homes.length > 0 ? homes : others).toSorted((a, b) => generationOf(b) - generationOf(a));
