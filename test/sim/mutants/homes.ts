@@ -180,6 +180,14 @@ export const HOME_MUTANTS: readonly Mutant[] = [
     breakIt: () => patch(Counters.prototype, 'expect', () => () => undefined),
   },
   {
+    name: 'forgets in a restored state that a disk was behind',
+    rules: ['rows-served'],
+    seed: 1,
+    hasOperator: true,
+    steps: stepsOf(3_000, 'back-to-snapshot', 'restore-state'),
+    breakIt: () => patch(Counters.prototype, 'noteBehind', () => async () => undefined),
+  },
+  {
     name: 'does not count on when a clone joins',
     rules: ['rows-served'],
     seed: 2,

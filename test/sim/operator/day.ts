@@ -158,7 +158,10 @@ export class Day {
       await (service && this.services.scale(service.spec.name, application.names.length));
     },
     'save-state': () => this.state.save(),
-    'restore-state': ({ dice }) => this.state.restore(dice < 0.3),
+    'restore-state': ({ dice }) => {
+      this.disks.excuseUntold();
+      return this.state.restore(dice < 0.3);
+    },
     drain: ({ holder, dice }) =>
       dice < 0.5 ? this.hosts.setAvailability(holder.nodeId, 'drain') : this.hosts.drainWithData(holder),
     activate: () => this.hosts.activateAll(),

@@ -4,6 +4,7 @@ import type { DataDisk, Files } from '../machine/data_disk.ts';
 import type { Machine } from '../machine/executor.ts';
 import type { Host } from '../machine/host.ts';
 import type { HostCommands } from './host_commands.ts';
+import type { Account } from './ledger.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Longer than the faults of a step. */
@@ -11,6 +12,8 @@ const FAULTS_MS = 6_000;
 const READY_MS = 30_000;
 /** Reports, orders and their results have gone to and fro by then. */
 const REPORTS_MS = 4_000;
+/** A new session has brought the counters by then. */
+const TOLD_MS = 300;
 /** Each clone is a further host, which makes a history slower. */
 const MAX_CLONES = 1;
 
@@ -27,6 +30,8 @@ export class DiskCommands {
   private readonly terminal: Terminal;
   private readonly hosts: HostCommands;
   private readonly snapshots = new Map<Host, Snapshot>();
+  /** Hosts that have returned to a snapshot, and have not heard a leader since. Each with the rows that it has left. */
+  private readonly untold = new Map<Host, ReadonlyMap<Account, readonly number[]>>();
 
   constructor(terminal: Terminal, hosts: HostCommands) {
     this.terminal = terminal;
@@ -69,6 +74,16 @@ export class DiskCommands {
       kept.set(id, { ...one });
     }
     await this.hosts.reboot(host, 'with');
+    this.awaitLeader(host);
+  }
+
+  /** Only the present state knows that those hosts are behind, and a restore is about to replace it. */
+  excuseUntold(): void {
+    for (const [account, rows] of [...this.untold.values()].flatMap((left) => [...left])) {
+      const isLost = this.terminal.ledger.holderOf(account) === undefined;
+      account.rows = isLost ? account.rows.filter((row) => rows.includes(row)) : account.rows;
+    }
+    this.untold.clear();
   }
 
   /** The clone has the very counters of its original, and joins while that is up. */
@@ -87,17 +102,32 @@ export class DiskCommands {
     await this.isHeard(clone);
   }
 
+  private awaitLeader(host: Host): void {
+    let wasConnected = false;
+    this.terminal.simulation.poll(TOLD_MS, () => {
+      const isConnected = host.agent?.isConnected === true;
+      if (isConnected && wasConnected) {
+        this.untold.delete(host);
+      }
+      wasConnected = isConnected;
+      return !this.untold.has(host);
+    });
+  }
+
   /** No counter shows the rows since the last start or backup. A restored state may have no record to keep it in. */
   private excuseUnseen(host: Host, { disk, accounts }: Snapshot): void {
     const { ledger } = this.terminal;
+    const left = new Map(this.untold.get(host));
     for (const account of ledger.all().filter((one) => host.containers.data.has(one.name, one.files))) {
       const then = accounts.get(account.name);
       const isUnseen = then?.files === account.files && then?.milestones === account.milestones;
+      const rows = disk.visible.get(account.name)?.rows ?? [];
+      left.set(account, rows);
       if (isUnseen || ledger.isStateRestored) {
-        const rows = disk.visible.get(account.name)?.rows ?? [];
         account.rows = account.rows.filter((row) => rows.includes(row));
       }
     }
+    this.untold.set(host, left);
   }
 
   /** Waits until the leader has all reports of the host. False if the host lacks its disk, or is not ready. */

@@ -145,7 +145,7 @@ export class Ledger {
           account.pioneer = task;
         }
       }
-      const isUnknown = account.isStranger || (account.unknownFor > 0 && !this.isHolderReady(account));
+      const isUnknown = account.unknownFor > 0 && !this.isHolderReady(account);
       if (isUnknown && !account.isForked && files !== account.files) {
         account.isForked = true;
         this.counts.forked += 1;
