@@ -78,7 +78,7 @@ export function planChoice(
 }
 
 /** The next task of each replica that will use the chosen copy. */
-export function dependantsOf(view: ReadView, pieces: readonly Piece[]): readonly Task[] {
+function dependantsOf(view: ReadView, pieces: readonly Piece[]): readonly Task[] {
   const tasks = pieces.flatMap((piece) => {
     const { name } = piece;
     const homes = homesOf(piece);

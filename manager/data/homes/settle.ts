@@ -269,7 +269,7 @@ function newCopy({ tx, places }: HomeWriter, name: string, nodeId: Id): Copy {
   return { ...siteOf(tx, nodeId), state: 'planned', storage, writers: [], apart: [] };
 }
 
-export function withWriter(view: ReadView, copy: Copy, task: Task): Copy {
+function withWriter(view: ReadView, copy: Copy, task: Task): Copy {
   const known = writerOf(copy, task.serviceName);
   const present = view.get('service', task.serviceId)?.spec.task.placement?.constraints ?? [];
   const constraints = allows(view, present, copy) ? present : (known?.constraints ?? constraintsOf(task));
