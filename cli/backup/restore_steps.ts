@@ -13,5 +13,7 @@ export async function restoreState(context: Context, request: object): Promise<s
 
 export async function restoreLostData(context: Context, moment: object): Promise<void> {
   await operate(context, 'restore', moment);
-  context.stdout.write("The cluster is restored. Check its data, then run 'skein backup resume'.\n");
+  context.stdout.write(
+    "The cluster is restored. Check its data, then run 'skein backup resume', unless this is a drill.\n",
+  );
 }

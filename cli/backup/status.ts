@@ -1,6 +1,5 @@
 // skein backup status: the settings, and the last backup of each home. It does not ask the repository.
 import {
-  type BackupFacts,
   type BackupStatus,
   backupState,
   type DataBackup,
@@ -48,9 +47,12 @@ function settingsText({ Cluster, PausedTasks = [] }: BackupStatus, now: number):
       : [`Repository:\t${printable(shortId(Cluster.RepositoryID))}`]),
     `Schedule:\t${printable(Cluster.Schedule)}, keep ${keepText(Cluster)}`,
     `Next:\t${Cluster.Paused ? "after 'skein backup resume'" : next}`,
-    `Last complete:\t${ageOf(Cluster, now)}`,
+    `Last complete:\t${ageOf(Cluster.GoodAt, now)}`,
+    ...rows('Checked', Cluster.CheckedAt === undefined ? '' : ageOf(Cluster.CheckedAt, now)),
     ...(PausedTasks.length === 0 ? [] : [`Paused now:\t${printable(PausedTasks.join(', '))}`]),
     ...rows('Failed', Cluster.Error),
+    ...rows('Restore failed', Cluster.RestoreError ?? ''),
+    ...rows('Damaged', Cluster.DamagedBackups?.join(', ') ?? ''),
     ...rows('Old ones stay', Cluster.PruneError),
   ]);
 }
@@ -83,7 +85,7 @@ function dataTable({ Data }: BackupStatus, now: number): string {
       methodText(data),
       data.Method === 'excluded' ? '-' : backupState(data, now),
       data.EarlierAt === undefined
-        ? ageOf(data, now)
+        ? ageOf(data.GoodAt, now)
         : `${humanDuration(now - data.EarlierAt)} ago (earlier data)`,
     ]
       .map(printable)
@@ -92,8 +94,8 @@ function dataTable({ Data }: BackupStatus, now: number): string {
   return alignColumns(['NAME\tNODE\tMETHOD\tSTATE\tLAST GOOD', ...rows]);
 }
 
-function ageOf({ GoodAt }: BackupFacts, now: number): string {
-  return GoodAt === 0 ? 'never' : `${humanDuration(now - GoodAt)} ago`;
+function ageOf(time: number, now: number): string {
+  return time === 0 ? 'never' : `${humanDuration(now - time)} ago`;
 }
 
 function methodText({ Method, Holds }: DataBackup): string {

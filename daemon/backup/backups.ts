@@ -22,7 +22,7 @@ import { madeOf, type Moment } from './choose.ts';
 import { contextOf, requestJournal } from './journal.ts';
 import { type Dump, readDump } from './read_dump.ts';
 import { contentsOf, isSamePlace, openKnown, openOrCreate } from './repository.ts';
-import { type ClusterRestore, restoreCluster } from './restore_cluster.ts';
+import { type ClusterRestore, refuseDrill, restoreCluster } from './restore_cluster.ts';
 import { relay } from './relay.ts';
 import { RequestTurns } from './request_turns.ts';
 import type { BackupNode, Run } from './run.ts';
@@ -96,7 +96,7 @@ export class Backups implements Startable {
           ? { id: await openKnown(restic, backups, limited), isNew: false }
           : await openOrCreate(restic, limited);
       const snapshots = isNew ? [] : await restic.snapshots(limited);
-      const contents = contentsOf(id, snapshots, this.dependencies.node.status().clusterId);
+      const contents = contentsOf(id, snapshots, this.dependencies.node.status().clusterId, backups);
       await manager.change({ kind: 'set', settings, contents }, contextOf(limited));
       tell({
         Note: `${isNew ? 'Made the new' : 'Found the'} repository ${shortId(id)} at ${settings.target.repository}`,
@@ -104,10 +104,19 @@ export class Backups implements Startable {
     });
   }
 
-  change(kind: 'resume' | 'off', { signal }: Followed): Promise<void> {
+  off({ signal }: Followed): Promise<void> {
     return this.turns.alone('change of settings', signal, (limited) =>
-      this.dependencies.node.backup().change({ kind }, contextOf(limited)),
+      this.dependencies.node.backup().change({ kind: 'off' }, contextOf(limited)),
     );
+  }
+
+  resume(isForced: boolean, { signal, tell }: Followed): Promise<void> {
+    return this.turns.alone('change of settings', signal, async (limited) => {
+      if (!isForced) {
+        await refuseDrill(await this.runOf({ signal: limited, tell }));
+      }
+      await this.dependencies.node.backup().change({ kind: 'resume' }, contextOf(limited));
+    });
   }
 
   async list(followed: Followed): Promise<readonly ListedBackup[]> {
@@ -167,7 +176,8 @@ export class Backups implements Startable {
       // The state in a backup does not know that backup, or any later one.
       const { restic, node } = dependencies;
       const [id, snapshots] = await Promise.all([restic.repositoryId(limited), restic.snapshots(limited)]);
-      const contents = contentsOf(id, snapshots, backup.clusterId);
+      const { backups } = await node.backup().getSettings(contextOf(limited));
+      const contents = contentsOf(id, snapshots, backup.clusterId, backups);
       await node
         .backup()
         .change({ kind: 'contents', contents }, contextOf(limited))

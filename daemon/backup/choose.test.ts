@@ -65,3 +65,29 @@ it('a restore of the newest data names the last backup of the data before it', (
   expect(earlierBackup(all, NOW, { ...data, otherHomes: ['n1'] })).toBeUndefined();
   expect(earlierBackup(all, { ...NOW, backup: 'c4' }, data)).toBeUndefined();
 });
+
+const ofSeries = (series: string, seriesAt: number, time: number) => ({
+  ...backup('c', time),
+  series,
+  seriesAt,
+});
+const [BEFORE, REAL] = [ofSeries('real', 1, 1000), ofSeries('real', 1, 3000)];
+const DRILL = ofSeries('drill', 2000, 4000);
+
+it('a restore asks if the newest backup is of a copy that ran beside its original', () => {
+  expect(() => backupsUpTo([DRILL, REAL], NOW, '')).toThrow(/side by side.*c4000.*c3000/);
+  expect(backupsUpTo([DRILL, REAL, BEFORE], { backup: 'c4000' }, '')).toEqual([DRILL, BEFORE]);
+  expect(backupsUpTo([DRILL, BEFORE], NOW, '')).toEqual([DRILL, BEFORE]);
+});
+
+it('the original never gets the backups of a drill', () => {
+  const last = ofSeries('real', 1, 5000);
+  expect(backupsUpTo([last, DRILL, REAL], NOW, '')).toEqual([last, REAL]);
+  expect(backupsUpTo([DRILL, REAL], NOW, 'c', { series: 'real' })).toEqual([REAL]);
+});
+
+it('a restored cluster keeps to the backup that a person chose, until they name another moment', () => {
+  const own = { series: 'new', restoredFrom: { id: 'c1000', time: 1000 } };
+  expect(backupsUpTo([REAL, BEFORE], NOW, 'c', own)).toEqual([BEFORE]);
+  expect(backupsUpTo([REAL, BEFORE], { ...NOW, at: 9000 }, 'c', own)).toEqual([REAL, BEFORE]);
+});

@@ -4,6 +4,7 @@ import type { RestoredData } from '../../shared/protocol/backup.ts';
 import type { Backup, Part } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { lastOfGenerations } from '../../worker/backup/retention.ts';
+import { elderRivalOf, historyOf, type OwnSeries, withoutPassedOver } from './series.ts';
 
 export interface Moment {
   /** The beginning of a backup's id, or empty. */
@@ -29,8 +30,8 @@ export function madeOf(backup: Backup): MadeBackup {
 }
 
 /** For a command that is advised in place of one with this moment. Empty if the user chose none. */
-export function momentFlag({ backup, at }: Moment, chosen: Backup): string {
-  return backup === '' && at === undefined ? '' : `--backup ${idOf(chosen)} `;
+export function momentFlag(moment: Moment, chosen: Backup): string {
+  return isChosen(moment) ? `--backup ${idOf(chosen)} ` : '';
 }
 
 export function timeOf({ time }: Backup): string {
@@ -46,36 +47,57 @@ export function namedBackup(all: readonly Backup[], id: string): Backup {
   return named;
 }
 
+export function isChosen({ backup, at }: Moment): boolean {
+  return backup !== '' || at !== undefined;
+}
+
 /**
- * The backups of one cluster up to the moment, newest first.
+ * The backups of one history up to the moment, newest first.
  * @param clusterId empty: the only cluster of the repository
+ * @param own absent for a host that is in no cluster
  */
 export function backupsUpTo(
   all: readonly Backup[],
-  { backup, at }: Moment,
+  moment: Moment,
   clusterId: string,
+  own?: OwnSeries,
 ): readonly [Backup, ...Backup[]] {
-  const named = backup === '' ? undefined : namedBackup(all, backup);
-  const cluster = named?.clusterId ?? clusterId;
+  const { backup, at } = moment;
+  if (backup !== '') {
+    return historyOf(all, namedBackup(all, backup));
+  }
+  const known = isChosen(moment) ? all : withoutPassedOver(all, own);
   // People copy times that have whole seconds.
-  const isEarly = ({ time }: Backup) =>
-    time <= (named?.time ?? Infinity) && time - (time % 1_000) <= (at ?? Infinity);
-  const [last, ...before] = all.filter(
-    (one) => (cluster === '' || one.clusterId === cluster) && isEarly(one),
-  );
+  const isEarly = ({ time }: Backup) => time - (time % 1_000) <= (at ?? Infinity);
+  const early = known.filter((one) => (clusterId === '' || one.clusterId === clusterId) && isEarly(one));
+  const last = early.find(({ series }) => series === own?.series) ?? early[0];
   if (last === undefined) {
+    const hasOthers = clusterId !== '' && all.some((one) => one.clusterId !== clusterId);
+    const hint = hasOthers
+      ? ': name one of another cluster with --backup, as `skein backup ls` lists them'
+      : '';
     throw backupFailed(
-      `the repository has no backup${cluster && ' of this cluster'}${at === undefined ? '' : ' from that time or before'}`,
+      `the repository has no backup${clusterId && ' of this cluster'}${at === undefined ? '' : ' from that time or before'}${hint}`,
     );
   }
-  const other = before.find((one) => one.clusterId !== last.clusterId);
+  const other = early.find((one) => one.clusterId !== last.clusterId);
   if (other !== undefined) {
     const newest = [last, other].map(sourceText).join(' or ');
     throw backupFailed(
       `the repository has backups of several clusters: choose one with --backup, such as ${newest}`,
     );
   }
-  return [last, ...before];
+  const elder = last.series === own?.series ? undefined : elderRivalOf(known, last);
+  if (elder !== undefined) {
+    throw backupFailed(
+      `two copies of this cluster have made backups side by side, as after a drill: choose one with --backup. The newest is ${sourceText(last)}. The cluster from before that copy has made ${sourceText(elder)}`,
+    );
+  }
+  return historyOf(known, last);
+}
+
+export function passedOverText(rival: Backup): string {
+  return `Backup ${sourceText(rival)} is of another copy of this cluster, such as a drill. To get that, name it with --backup`;
 }
 
 export interface Chosen {
@@ -93,8 +115,7 @@ export function choosePart(
   moment: Moment,
   data: RestoredData,
 ): Chosen | undefined {
-  const isNamed = moment.backup !== '' || moment.at !== undefined;
-  const chosen = (isNamed ? lastPart : ownPart)(backups, data);
+  const chosen = (isChosen(moment) ? lastPart : ownPart)(backups, data);
   if (chosen === undefined) {
     return undefined;
   }

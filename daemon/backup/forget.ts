@@ -7,7 +7,7 @@ import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
-import { expired, heldOnlyBy, lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
+import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
@@ -42,7 +42,8 @@ export async function forgetNamed(
     );
   }
   const repositoryId = await openKnown(restic, backups, signal);
-  const all = readBackups(await restic.snapshots(signal));
+  const snapshots = await restic.snapshots(signal);
+  const all = readBackups(snapshots);
   // An earlier attempt may have removed some.
   const gone =
     phase === 'forgetting'
@@ -50,10 +51,16 @@ export async function forgetNamed(
       : [];
   const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
   try {
-    await remove(run, heldOnlyBy(all, named));
+    // restic prunes nothing while a first pass of a damaged backup is left.
+    await remove(run, [...heldOnlyBy(all, named), ...unheld(snapshots, backups.series)]);
   } finally {
     // A removal that fails half way has changed the repository too.
-    const contents = contentsOf(repositoryId, await restic.snapshots(signal), node.status().clusterId);
+    const contents = contentsOf(
+      repositoryId,
+      await restic.snapshots(signal),
+      node.status().clusterId,
+      backups,
+    );
     await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   }
   for (const source of [...gone, ...named.map(sourceText)]) {
@@ -79,7 +86,7 @@ async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
 }
 
 /** For half an hour, only the host of a killed restic can tell that its lock is stale. */
-async function unlockEverywhere(run: Run): Promise<void> {
+export async function unlockEverywhere(run: Run): Promise<void> {
   const jobs = await run.node.backup().plan(run);
   // Other workers must not get the repository's password.
   const trusted = (await ableNodes(run)).filter(

@@ -1,5 +1,5 @@
-// Makes one backup: the nodes save their parts, the cluster's state closes it, and the repository is asked whether all of that
-// has arrived. Only then are old backups forgotten.
+// Makes one backup: the nodes save their parts, the cluster's state closes it, and restic checks the repository.
+// Only then are old backups forgotten.
 import { eachOf } from '../../shared/async/each_of.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { readableMessage } from '../../shared/errors.ts';
@@ -10,13 +10,16 @@ import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { type Backup, backupTags, FILENAMES, type Part, readBackups } from '../../worker/backup/catalog.ts';
-import { backupFailed } from '../../worker/backup/errors.ts';
-import type { Snapshot, Work } from '../../worker/backup/restic.ts';
-import { madeOf, namedBackup } from './choose.ts';
-import { forgetExpired } from './forget.ts';
+import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
+import { type Snapshot, UNTIL_STALE_MS } from '../../worker/backup/restic.ts';
+import { damageIn } from '../../worker/backup/restic_reason.ts';
+import { continuedBy } from '../../worker/backup/retention.ts';
+import { idOf, madeOf, namedBackup } from './choose.ts';
+import { forgetExpired, unlockEverywhere } from './forget.ts';
 import { tellLeftOut } from './left_out.ts';
+import { isSuspect, readBack, repairIndex } from './read_back.ts';
 import { contentsOf, openKnown } from './repository.ts';
-import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+import { byNode, NODES_AT_ONCE, orderFrom, type Run, workOf } from './run.ts';
 
 /** People deploy during a backup. The state must not name an image or a home that came after the plan. */
 const MAX_PLANS = 4;
@@ -38,7 +41,7 @@ interface Earlier {
 
 interface Recorded {
   readonly backup: Backup;
-  /** Empty if the backup is complete. */
+  /** Empty if the backup is complete and sound. */
   readonly failure: string;
   readonly snapshots: readonly Snapshot[];
   readonly repositoryId: string;
@@ -56,11 +59,19 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
   const { backup, failure, snapshots, repositoryId } = await (details.phase === 'saving'
     ? saveAndRecord
     : findRecorded)(run, details);
-  const contents = contentsOf(repositoryId, snapshots, backup.clusterId);
+  const listed = contentsOf(repositoryId, snapshots, backup.clusterId, run.backups);
+  // The repository also lists a backup as complete that has failed its check.
+  const contents =
+    failure !== '' && backup.isComplete ? { ...listed, completeAt: run.backups.outcome.goodAt } : listed;
   await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   await tellLeftOut(run);
   if (failure !== '') {
     throw backupFailed(failure);
+  }
+  // A person may still need what can be read of a damaged backup, or the backup whose restore has failed.
+  const { backups } = await run.node.backup().getSettings(run);
+  if (isSuspect(run.backups) || backups?.check?.damagedBackups.length) {
+    return backup;
   }
   await forgetExpired(run, snapshots).catch((cause: unknown) => {
     run.signal.throwIfAborted();
@@ -74,7 +85,7 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
 
 async function saveAndRecord(run: Run, details: BackupDetails): Promise<Recorded> {
   const startedAt = details.startedAt || run.clock.now();
-  const { outcomes, ...saved } = await saveAll(run, startedAt, details.saved).catch(
+  const { outcomes, fault, ...saved } = await saveAll(run, startedAt, details).catch(
     async (cause: unknown) => {
       run.signal.throwIfAborted();
       const error = readableMessage(cause);
@@ -88,9 +99,13 @@ async function saveAndRecord(run: Run, details: BackupDetails): Promise<Recorded
   const error = [
     ...failed.map((one) => `${titleOf(one.job)}: ${one.error}`),
     ...failed.flatMap(({ job }) => job.advice ?? []),
+    ...(fault === '' ? [] : [fault]),
   ].join('\n');
-  const failure = error && `the backup is incomplete, so all earlier ones are kept:\n${error}`;
-  const report = { startedAt: saved.backup.time, error, pruneError: '', data: dataOf(outcomes) };
+  const state = failed.length > 0 ? 'incomplete' : 'saved but not good';
+  const way = fault === '' ? '' : '\n`skein doctor` names the next step';
+  const failure = error && `the backup is ${state}, so all earlier ones are kept:\n${error}${way}`;
+  const data = dataOf(outcomes.map((one) => ({ ...one, error: one.error || fault })));
+  const report = { startedAt: saved.backup.time, error, pruneError: '', data };
   await run.write({ kind: 'record', report, made: madeOf(saved.backup), failure });
   return { ...saved, failure };
 }
@@ -104,15 +119,23 @@ async function findRecorded(run: Run, { made, failure }: BackupDetails): Promise
   return { backup: namedBackup(readBackups(snapshots), made.id), failure, snapshots, repositoryId };
 }
 
-async function saveAll(run: Run, startedAt: number, saved: BackupDetails['saved']) {
+async function saveAll(run: Run, startedAt: number, { saved, isScheduled }: BackupDetails) {
   const { restic, signal } = run;
   const { series } = run.backups;
   const repositoryId = await openKnown(restic, run.backups, signal);
-  const [before, keyIds] = await Promise.all([restic.snapshots(signal), restic.keyIds(signal)]);
+  const [before, keyIds] = await Promise.all([restic.snapshots(signal), keysWhenUnlocked(run)]);
+  const isRepaired = await repairIndex(run, isScheduled);
   const earlier = readBackups(before).filter((backup) => backup.series === series);
-  const parts = [...new Set(earlier.flatMap((backup) => backup.parts))];
+  const parts = soundParts(run, earlier);
   const told = await saveParts(run, { keyIds, parts, saved });
-  const id = await closeBackup(run, startedAt, told, earlier);
+  const id = await closeBackup(run, startedAt, told, earlier).catch(async (error: unknown) => {
+    signal.throwIfAborted();
+    // With a corrupt index, restic saves nothing.
+    if (damageIn(readableMessage(error)) !== undefined) {
+      await readBack(run, { backups: [], isScheduled, isRepaired });
+    }
+    throw error;
+  });
   const snapshots = await restic.snapshots(signal);
   const backup = readBackups(snapshots).find(({ snapshotId }) => snapshotId.startsWith(id));
   if (backup === undefined) {
@@ -121,7 +144,32 @@ async function saveAll(run: Run, startedAt: number, saved: BackupDetails['saved'
   const arrived = new Set(backup.parts.map(({ key }) => key));
   const missing = 'the leader does not find its snapshot: all nodes must reach the same repository';
   const outcomes = told.map((one) => (arrived.has(one.key) ? one : { ...one, error: one.error || missing }));
-  return { backup, outcomes, snapshots, repositoryId };
+  const backups = readBackups(snapshots).filter(({ clusterId }) => clusterId === backup.clusterId);
+  const fault = await readBack(run, { backups, made: backup, isScheduled, isRepaired });
+  return { backup, outcomes, fault, snapshots, repositoryId };
+}
+
+/** A host that died while it pruned has left a lock, which would fail each part. The backup outwaits it. */
+async function keysWhenUnlocked(run: Run): Promise<readonly string[]> {
+  const { restic, signal } = run;
+  return restic.keyIds(signal).catch(async (error: unknown) => {
+    if (!hasCode(error, 'repository-locked')) {
+      throw error;
+    }
+    await unlockEverywhere(run);
+    return restic.whenUnlocked(
+      workOf(run, 'opening the repository'),
+      () => restic.keyIds(signal),
+      UNTIL_STALE_MS,
+    );
+  });
+}
+
+/** The parts on which a new backup may build. */
+function soundParts({ backups }: Run, earlier: readonly Backup[]): readonly Part[] {
+  const damaged = backups.check?.damagedBackups ?? [];
+  const sound = isSuspect(backups) ? [] : earlier.filter((backup) => !damaged.includes(idOf(backup)));
+  return [...new Set(sound.flatMap((backup) => backup.parts))];
 }
 
 /** Saves the cluster's state, whose tags name the parts. @returns the snapshot's id */
@@ -149,8 +197,22 @@ async function closeBackup(
   }
   const time = startedAt + closed.length;
   const number = earlier.reduce((last, backup) => Math.max(last, backup.number), 0) + 1;
+  const ancestors = told.filter(({ key }) => key !== '').flatMap(({ job }) => job.continues ?? []);
+  const continues = continuedBy(
+    ancestors,
+    earlier.toSorted((a, b) => b.number - a.number),
+  );
+  const { series, seriesAt } = backups;
   const tags = backupTags(
-    { clusterId: node.status().clusterId, series: backups.series, number, time, isComplete },
+    {
+      clusterId: node.status().clusterId,
+      series,
+      ...(seriesAt && { seriesAt }),
+      number,
+      time,
+      isComplete,
+      continues,
+    },
     keys,
   );
   async function* input() {
@@ -251,11 +313,6 @@ async function savePart(run: Run, job: BackupJob, { parts, keyIds, saved }: Earl
   const note = `Saved ${titleOf(job)}${seconds > 0 ? ` (paused for ${seconds.toFixed(1)} s)` : ''}`;
   await run.write({ kind: 'saved', job: jobId(job), key }, [note]);
   return key;
-}
-
-function workOf({ signal, tell }: Run, title: string): Work {
-  tell({ Progress: title });
-  return { signal, onProgress: (text) => tell({ Progress: `${title}: ${text}` }) };
 }
 
 function dataOf(outcomes: readonly Outcome[]) {

@@ -4,9 +4,10 @@ import { pipeline } from 'node:stream/promises';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { RestoreWish } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
-import { FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
+import { FILENAMES } from '../../worker/backup/catalog.ts';
 import { backupFailed, backupInvalid } from '../../worker/backup/errors.ts';
-import { backupsUpTo, choosePart, type Moment, momentFlag, sourceText } from './choose.ts';
+import { backupsUpTo, choosePart, idOf, type Moment, momentFlag, sourceText } from './choose.ts';
+import { backupsToRestore, watchRestic } from './failed_restore.ts';
 import type { Run } from './run.ts';
 
 export interface Dump {
@@ -26,7 +27,7 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
     throw backupInvalid('--stdout takes one volume or folder, and no --as');
   }
   const from = wish.node === '' ? '' : (await node.control().getNode({ ref: wish.node }, run)).id;
-  const all = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, node.status().clusterId);
+  const all = backupsUpTo(await backupsToRestore(run), moment, node.status().clusterId, run.backups);
   const backups = all.map((backup) => ({
     ...backup,
     parts: backup.parts.filter(({ nodeId }) => from === '' || nodeId === from),
@@ -47,12 +48,14 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
   }
   const output = new PassThrough({ signal });
   const hasBytes = new Promise((resolve, reject) => output.once('readable', resolve).on('error', reject));
-  restic
-    .read(last.part.snapshotId, FILENAMES.dump, signal, (file) => pipeline(file, output, { end: false }))
-    .then(
-      () => output.end(),
-      (error: Error) => output.destroy(error),
-    );
+  watchRestic(run, { names: [name], backup: idOf(last.backup) }, () =>
+    restic.read(last.part.snapshotId, FILENAMES.dump, signal, (file) =>
+      pipeline(file, output, { end: false }),
+    ),
+  ).then(
+    () => output.end(),
+    (error: Error) => output.destroy(error),
+  );
   await hasBytes;
   return {
     source: sourceText(last.backup),

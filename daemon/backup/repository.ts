@@ -10,6 +10,8 @@ import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
 import { lastOfGenerations } from '../../worker/backup/retention.ts';
 import { placeOf } from '../../worker/backup/target.ts';
+import { idOf } from './choose.ts';
+import { type OwnSeries, ownHistory } from './series.ts';
 
 const IF_MISSING = 'Bring the repository back, or begin anew there with `skein backup set --new-repository`';
 const IF_OTHER =
@@ -66,12 +68,15 @@ export function contentsOf(
   id: string,
   snapshots: readonly Snapshot[],
   clusterId: string,
+  own?: OwnSeries,
 ): RepositoryContents {
-  const backups = readBackups(snapshots).filter((backup) => backup.clusterId === clusterId);
+  const all = readBackups(snapshots);
+  const backups = ownHistory(all, clusterId, own);
   return {
     id,
     completeAt: backups.find(({ isComplete }) => isComplete)?.time ?? 0,
     times: backups.map(({ time }) => time),
+    ids: all.map(idOf),
     data: lastOfGenerations(backups).map(({ name, backup, part }) => ({
       name,
       nodeId: part.nodeId,

@@ -1,5 +1,6 @@
 // Makes this host the first manager of the cluster in a repository, with its images. The data follows when the other hosts
 // have joined.
+import { readableMessage } from '../../shared/errors.ts';
 import { same } from '../../shared/model/same.ts';
 import type { BackupTarget, Loss } from '../../shared/model/volumes/backup.ts';
 import { type Backup, FILENAMES, readBackups } from '../../worker/backup/catalog.ts';
@@ -8,9 +9,10 @@ import type { Restic } from '../../worker/backup/restic.ts';
 import type { LocalImageStore } from '../../worker/image/local_store.ts';
 import type { RestoreRequest } from '../api/backend.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
-import { backupsUpTo, idOf, type Moment, timeOf } from './choose.ts';
+import { backupsUpTo, idOf, isChosen, type Moment, passedOverText, sourceText, timeOf } from './choose.ts';
 import { contextOf } from './journal.ts';
-import type { BackupNode } from './run.ts';
+import type { BackupNode, Run } from './run.ts';
+import { rivalsOf } from './series.ts';
 
 export interface ClusterRestore {
   readonly target: BackupTarget;
@@ -33,15 +35,26 @@ export async function restoreCluster(
   const context = contextOf(signal);
   const stored = async () => (await node.backup().getSettings(context)).backups;
   const { state, clusterId } = node.status();
-  if (state !== 'inactive' && (await stored())?.isPaused !== true) {
+  const own = state === 'inactive' ? undefined : await stored();
+  if (state !== 'inactive' && own?.isPaused !== true) {
     throw backupFailed(
       'this node is part of a swarm: restore a cluster on a new machine, or data with `skein volume restore`',
     );
   }
-  const [backup] = backupsUpTo(readBackups(await restic.snapshots(signal)), moment, clusterId);
+  const all = readBackups(await restic.snapshots(signal));
+  const [backup, ...earlier] = backupsUpTo(all, moment, clusterId, own);
   if (state === 'inactive') {
     const warning = backup.isComplete ? '' : '. It is incomplete, so some data comes from earlier ones';
     tell({ Note: `Restoring backup ${idOf(backup)} of ${timeOf(backup)}${warning}` });
+    const [rival] = rivalsOf(all, backup);
+    const former = earlier.find(({ series }) => series !== backup.series);
+    if (rival !== undefined) {
+      tell({ Note: passedOverText(rival) });
+    } else if (former !== undefined && !isChosen(moment)) {
+      tell({
+        Note: `The cluster was restored, or its backups were set anew, after backup ${sourceText(former)}. If that was a drill, run \`skein swarm leave --force\`, and name that backup with --backup`,
+      });
+    }
     // Images go first, because a task without its image uses up its restarts.
     const archives = backup.parts.filter(({ kind }) => kind === 'image');
     for (const [index, { snapshotId }] of archives.entries()) {
@@ -62,5 +75,31 @@ export async function restoreCluster(
   if (settings !== undefined && !same(settings.target, target)) {
     await node.backup().change({ kind: 'set', settings: { ...settings, target } }, context);
   }
+  if (settings !== undefined && isChosen(moment)) {
+    await node.backup().change({ kind: 'chosen', backup: { id: idOf(backup), time: backup.time } }, context);
+  }
   return backup;
+}
+
+/** @throws SkeinError `backup-failed` if the cluster from which this one was restored still makes backups */
+export async function refuseDrill({ backups, node, restic, signal, tell }: Run): Promise<void> {
+  const { isPaused, series, seriesAt } = backups;
+  if (!isPaused || seriesAt === undefined) {
+    return;
+  }
+  const snapshots = await restic.snapshots(signal).catch((error: unknown) => {
+    signal.throwIfAborted();
+    tell({
+      Note: `It is not known whether the former cluster still makes backups: ${readableMessage(error)}`,
+    });
+    return [];
+  });
+  const since = readBackups(snapshots)
+    .filter((one) => one.clusterId === node.status().clusterId && one.series !== series)
+    .find(({ time }) => time > seriesAt);
+  if (since !== undefined) {
+    throw backupFailed(
+      `another copy of this cluster has made backup ${sourceText(since)}, after this one was restored. If this is a drill, leave its backups paused. If the other cluster is gone for good, add --force`,
+    );
+  }
 }

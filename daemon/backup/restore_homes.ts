@@ -8,13 +8,24 @@ import type { RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
-import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
-import { backupsUpTo, type Chosen, choosePart, type Moment, momentFlag, sourceText } from './choose.ts';
+import {
+  backupsUpTo,
+  type Chosen,
+  choosePart,
+  idOf,
+  isChosen,
+  type Moment,
+  momentFlag,
+  passedOverText,
+  sourceText,
+} from './choose.ts';
+import { backupsToRestore, watchRestic } from './failed_restore.ts';
 import { tellUnrestored } from './left_out.ts';
 import { differences, fetchOf } from './restored_volume.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+import { rivalsOf } from './series.ts';
 
 const REPORT_WAIT = { everyMs: 100, limitMs: 30_000 };
 /** Longer than the usual grace periods of databases. */
@@ -25,14 +36,16 @@ const LOOK_AT_BACKUPS =
 
 /** Restores as much as it can of what is not committed yet. @throws SkeinError `backup-failed` with all that is left */
 export async function restoreHomes(run: Run, restore: RestoreDetails): Promise<void> {
-  const { node, restic, signal } = run;
+  const { node, signal } = run;
   const { latestAt } = restore;
-  const all = readBackups(await restic.snapshots(signal)).filter(
-    ({ time }) => latestAt === 0 || time <= latestAt,
-  );
-  const backups = backupsUpTo(all, restore, node.status().clusterId);
+  const all = (await backupsToRestore(run)).filter(({ time }) => latestAt === 0 || time <= latestAt);
+  const backups = backupsUpTo(all, restore, node.status().clusterId, run.backups);
   if (latestAt === 0) {
     await run.write({ kind: 'chosen', latestAt: backups[0].time });
+    const [rival] = rivalsOf(all, backups[0]);
+    if (rival !== undefined && rival.time > backups[0].time && !isChosen(restore)) {
+      run.tell({ Note: passedOverText(rival) });
+    }
   }
   const choose = (data: RestoredData) => choosePart(backups, restore, data);
   const problems = [...restore.lacks];
@@ -93,7 +106,11 @@ async function restoreGroup(
     run.tell({ Note: group.note });
   }
   const fetches = found.map(({ data, part }) => fetchOf(data, part, restore.as));
-  for (const name of await fetchOn(run, group, fetches)) {
+  const read = {
+    names: found.map(({ data }) => data.name),
+    backup: found.map(({ backup }) => idOf(backup))[0] ?? '',
+  };
+  for (const name of await watchRestic(run, read, () => fetchOn(run, group, fetches))) {
     run.tell({ Note: `The copy that ${group.hostname} had is now ${dataText(name)}` });
   }
   const notes = found.flatMap((one) => restoredNotes(one, one.data, group, restore.as));

@@ -8,7 +8,7 @@ import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { type BackupMethods, backupSteps } from '../../shared/wire/methods/backup_steps.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
-import type { Restic } from '../../worker/backup/restic.ts';
+import type { Restic, Work } from '../../worker/backup/restic.ts';
 import { type Followed, followNode } from '../api/remote/follow_node.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
 import type { Journal } from './journal.ts';
@@ -54,6 +54,11 @@ export async function orderFrom<Step extends NodeStep>(
     ...(onReady && { onReady }),
   });
   return backupSteps.readAnswer(step, new Fields(answer, 'Result'));
+}
+
+export function workOf({ signal, tell }: Run, title: string): Work {
+  tell({ Progress: title });
+  return { signal, onProgress: (text) => tell({ Progress: `${title}: ${text}` }) };
 }
 
 /** The nodes that are up and take the orders of this release. */

@@ -84,10 +84,26 @@ export interface KeptPeriods {
   readonly KeepMonthly: number;
 }
 
+/** Absent while a manager is older than 1.3.0. A text is empty if there is nothing to say. */
+export interface Soundness {
+  /** When restic last checked the repository. 0: never. */
+  readonly CheckedAt: number;
+  /** What it found, unless a sound backup has followed. */
+  readonly Damage: string;
+  /** Paths in the repository, or their beginnings. */
+  readonly CorruptFiles: readonly string[];
+  /** The ids of earlier backups that have lost data. */
+  readonly DamagedBackups: readonly string[];
+  /** Why restic has failed a restore. */
+  readonly RestoreError: string;
+  /** The id of the backup that a person chose for the restore of this cluster. */
+  readonly RestoredFrom: string;
+}
+
 export interface BackupStatus {
   /** Absent while no target is set. Its facts are those of whole backups. */
   readonly Cluster?: BackupFacts &
-    Partial<KeptPeriods> & {
+    Partial<KeptPeriods & Soundness> & {
       readonly Repository: string;
       readonly RepositoryID?: string;
       readonly AppendOnly?: boolean;
@@ -141,6 +157,11 @@ export function backupState(facts: BackupFacts, now: number): BackupState {
     return 'none';
   }
   return now > facts.OldAt ? 'old' : 'good';
+}
+
+/** @param chosen the id of the backup that a person chose, or empty */
+export function restoreRestCommand(chosen = ''): string {
+  return chosen === '' ? 'skein backup restore' : `skein backup restore --backup ${chosen}`;
 }
 
 function leftOutName({ Name, Path, Service }: LeftOutData): string {

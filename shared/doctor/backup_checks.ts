@@ -1,4 +1,4 @@
-// Judges the backups: data without one, a failed one, an old one, and what they leave out. Pure.
+// Judges the backups: data without one, a failed one, an old one, a damaged one, and what they leave out. Pure.
 import { namesText } from '../formats/amount_text.ts';
 import {
   type BackupState,
@@ -9,11 +9,15 @@ import {
   GAP_CURES,
   GAP_REASONS,
   gapsOf,
+  restoreRestCommand,
   SURPRISING_GAPS,
 } from '../api/backups.ts';
 import { EXCLUDE_LABEL } from '../model/volumes/backup.ts';
 import { dataText } from '../model/volumes/volume.ts';
+import { shellWord } from '../text.ts';
 import { type Finding, spanText } from './finding.ts';
+
+type Target = NonNullable<BackupStatus['Cluster']>;
 
 const WAYS_BACK = {
   files: '`skein volume restore` brings the earlier data back.',
@@ -26,8 +30,13 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
   const textOf = (data: readonly DataBackup[]) => namesText(data.map(({ Name }) => dataText(Name)));
   const dataThatIs = (state: BackupState) =>
     textOf(wanted.filter((one) => one.EarlierAt === undefined && backupState(one, now) === state));
+  if (Cluster !== undefined) {
+    yield* checkDamage(Cluster);
+    yield* checkRestore(Cluster);
+  }
   if (Cluster?.Paused) {
-    const problem = 'This cluster was restored, and makes no backups. Resume them when its data is right.';
+    const problem =
+      'This cluster was restored, and makes no backups. Resume them when its data is right, unless this is a drill.';
     yield { ...finding('backup-paused', 'warning', problem, 'resume'), aspect: 'paused' };
     return;
   }
@@ -72,6 +81,9 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     Cluster.GoodAt === 0
       ? 'There is no complete backup.'
       : `The last complete backup is ${spanText(now - Cluster.GoodAt)} old.`;
+  if (Cluster.Error !== '' && Cluster.Error === Cluster.Damage) {
+    return;
+  }
   if (Cluster.Error !== '') {
     yield finding(
       'backup-failed',
@@ -83,10 +95,60 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     yield finding('backup-failed', 'warning', `A backup is overdue. ${age}`, 'now');
   } else if (dataThatIs('old') !== '') {
     yield finding('backup-failed', 'warning', `The backup of ${dataThatIs('old')} is old.`, 'now');
+  } else if (Cluster.CheckedAt === 0 && Cluster.GoodAt > 0) {
+    yield finding(
+      'backup-failed',
+      'note',
+      'restic has not checked the backups yet. The next backup does that.',
+      'now',
+    );
   }
   if (Cluster.PruneError !== '') {
     yield finding('backup-failed', 'note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
   }
+}
+
+function* checkDamage(target: Target): Generator<Finding> {
+  const { Damage = '', DamagedBackups = [], AppendOnly } = target;
+  if (Damage !== '') {
+    const { steps, command } = repairOf(target);
+    const problem = [`Backups may not restore, because ${Damage}.`, ...steps].join(' ');
+    yield { ...finding('backup-damaged', 'critical', problem, 'now'), command, aspect: 'damage' };
+  } else if (DamagedBackups.length > 0) {
+    const problem = `The last backup is sound, but earlier ones have lost data: ${namesText(DamagedBackups)}. Parts of them may still be read, so skein removes no backup until you forget them.`;
+    const found = AppendOnly
+      ? finding('backup-damaged', 'note', problem, 'ls')
+      : finding('backup-damaged', 'warning', problem, `forget ${DamagedBackups.join(' ')}`);
+    yield { ...found, aspect: 'earlier' };
+  }
+}
+
+/** restic relies on a corrupt file for as long as it is there. Other data in it may be sound, so only a person moves it. */
+function repairOf({ CorruptFiles = [], Repository, AppendOnly }: Target) {
+  const canMove = CorruptFiles.length > 0 && Repository.startsWith('/');
+  const folder = shellWord(Repository);
+  const files = CorruptFiles.map((file) => `${file}*`);
+  const move = `(cd ${folder} && mkdir -p corrupt && mv ${files.join(' ')} corrupt) && `;
+  const steps = [
+    ...(files.length > 0
+      ? [`Move ${files.join(', ')} out of ${canMove ? 'the way' : 'the repository on its server'}.`]
+      : []),
+    'The next backup rebuilds the index, and saves all data anew.',
+    ...(AppendOnly ? ['Let the server delete files while you run it.'] : []),
+  ];
+  return { steps, command: `${canMove ? move : ''}skein backup now` };
+}
+
+/** A restored cluster makes no backup, so it can only try again. */
+function* checkRestore({ RestoreError = '', RestoredFrom, Paused }: Target): Generator<Finding> {
+  if (RestoreError === '') {
+    return;
+  }
+  const way = Paused
+    ? 'Try again, or name an earlier backup with --backup.'
+    : 'Repeat it when the cause is gone. Or make a backup, which then reads the whole repository back.';
+  const found = finding('restore-failed', 'critical', `A restore has failed: ${RestoreError}. ${way}`, 'now');
+  yield { ...found, ...(Paused && { command: restoreRestCommand(RestoredFrom) }), aspect: 'restore' };
 }
 
 function* checkLeftOut(status: BackupStatus): Generator<Finding> {

@@ -49,6 +49,8 @@ export const KINDS = {
   'backup-gap': 'has data that backups leave out',
   'backup-paused': 'makes no backups',
   'backup-failed': 'has trouble with backups',
+  'backup-damaged': 'has damaged backups',
+  'restore-failed': 'has failed to restore a backup',
   'backup-running': 'has tasks that a backup has paused',
 
   'channel-none': 'has no channel for alerts',

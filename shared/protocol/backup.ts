@@ -2,7 +2,14 @@
 // write work only on the leader, whose daemon does the work of backups and restores.
 import type { BackupStatus } from '../api/backups.ts';
 import type { Id, Labels } from '../model/meta.ts';
-import type { BackupSettings, ClusterBackups, SavedForm } from '../model/volumes/backup.ts';
+import type {
+  BackupSettings,
+  ChosenBackup,
+  ClusterBackups,
+  FailedRestore,
+  RepositoryCheck,
+  SavedForm,
+} from '../model/volumes/backup.ts';
 import type { OperationDetails } from '../model/operation.ts';
 import type { MadeBackup, RestoreDetails } from '../model/volumes/backup_work.ts';
 import type { ExpectedData } from '../model/volumes/mark.ts';
@@ -29,6 +36,8 @@ export interface RepositoryContents {
   readonly completeAt: number;
   /** Of all its backups. */
   readonly times: readonly number[];
+  /** Of the backups of all clusters and series. */
+  readonly ids: readonly string[];
   /** The last backup of each generation. `mark` is empty for data without one. */
   readonly data: readonly {
     readonly name: string;
@@ -44,6 +53,10 @@ export type BackupChange =
   | { readonly kind: 'set'; readonly settings: BackupSettings; readonly contents?: RepositoryContents }
   | { readonly kind: 'contents'; readonly contents: RepositoryContents }
   | { readonly kind: 'unnamed'; readonly volumes: readonly UnnamedVolume[] }
+  | { readonly kind: 'checked'; readonly check: RepositoryCheck }
+  | { readonly kind: 'chosen'; readonly backup: ChosenBackup }
+  /** Its error is empty if restic has read this data. */
+  | { readonly kind: 'read'; readonly restore: FailedRestore }
   | { readonly kind: 'resume' | 'off' };
 
 export interface UnnamedVolume {
@@ -61,6 +74,14 @@ export interface JobData {
   readonly without: readonly string[];
 }
 
+export interface Ancestor {
+  readonly name: string;
+  /** As `markText` writes it. */
+  readonly mark: string;
+  /** The last counter of that mark. 0 if the store no longer knows it. */
+  readonly count: number;
+}
+
 /** What one node saves as one snapshot. */
 export interface BackupJob {
   readonly kind: 'files' | 'dump' | 'image';
@@ -75,6 +96,8 @@ export interface BackupJob {
   readonly obstacle: string;
   /** The obstacle is a move or a restore, so it will pass. */
   readonly isBusy?: true;
+  /** The earlier generations that a move or a failover has carried on in full. */
+  readonly continues?: readonly Ancestor[];
   /** What a person can do if the job fails. */
   readonly advice?: readonly string[];
 }

@@ -211,7 +211,7 @@ it('nothing new is stored or promised while a node runs release 1.1.0', async ()
   await expect(set({ AppendOnly: true })).rejects.toThrow('needs this release on every manager');
   await changeBackups(
     loops.store,
-    { kind: 'contents', contents: { id: 'x', completeAt: 0, times: [], data: [] } },
+    { kind: 'contents', contents: { id: 'x', completeAt: 0, times: [], ids: [], data: [] } },
     '',
   );
   expect(status().Cluster).not.toHaveProperty('RepositoryID');

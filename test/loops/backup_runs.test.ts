@@ -12,10 +12,12 @@ import { requestJournal } from '../../daemon/backup/journal.ts';
 import { makeBackup } from '../../daemon/backup/make_backup.ts';
 import { readDump } from '../../daemon/backup/read_dump.ts';
 import { contentsOf } from '../../daemon/backup/repository.ts';
+import { refuseDrill } from '../../daemon/backup/restore_cluster.ts';
 import { restoreHomes } from '../../daemon/backup/restore_homes.ts';
 import type { Run } from '../../daemon/backup/run.ts';
+import { backupState } from '../../shared/api/backups.ts';
 import { checkBackups } from '../../shared/doctor/backup_checks.ts';
-import { changeBackups } from '../../manager/data/backups/records.ts';
+import { changeBackups, noteRestore } from '../../manager/data/backups/records.ts';
 import { BackupMaker, type BackupMakerDependencies } from '../../manager/data/backups/service.ts';
 import { backupStatus } from '../../manager/data/backup_status/backups.ts';
 import { putOperation, removeOperation } from '../../manager/operations/records.ts';
@@ -28,9 +30,10 @@ import { NEW_BACKUP, type RestoreDetails } from '../../shared/model/volumes/back
 import type { RepositoryContents, RestoreWish } from '../../shared/protocol/backup.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
-import { repositoryLocked } from '../../worker/backup/errors.ts';
+import { backupFailed, repositoryLocked } from '../../worker/backup/errors.ts';
 import type { SaveOrder } from '../../worker/backup/node_backups.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
+import { damageIn } from '../../worker/backup/restic_reason.ts';
 import { taskSpec } from '../support/objects.ts';
 import { CONTEXT, OperatedLoops } from './operated.ts';
 
@@ -46,7 +49,16 @@ let snapshots: readonly Snapshot[];
 let leaderId: number;
 let repositoryId: string;
 let serial = 0;
-const during = { order: vi.fn(), state: vi.fn(), forget: vi.fn() };
+const during = {
+  order: vi.fn(),
+  state: vi.fn(),
+  forget: vi.fn(),
+  check: vi.fn(),
+  rebuild: vi.fn(),
+  keys: vi.fn(),
+};
+/** The snapshots that have lost data. */
+let lacking: readonly string[];
 
 function add(tags: readonly string[]): string {
   serial += 1;
@@ -57,7 +69,7 @@ function add(tags: readonly string[]): string {
 
 const restic: Partial<Restic> = {
   repositoryId: async () => repositoryId,
-  keyIds: async () => [],
+  keyIds: async () => during.keys() ?? [],
   snapshots: async () => snapshots,
   whenUnlocked: (_work, work) => work(),
   backup: async (_source, tags) => {
@@ -65,6 +77,9 @@ const restic: Partial<Restic> = {
     return add(tags);
   },
   read: (id, _file, _signal, use) => use(Readable.from([id])),
+  check: async (subset) => during.check(subset) ?? [],
+  isWhole: async (ids) => !ids.some((id) => lacking.includes(id)),
+  rebuildIndex: async () => during.rebuild(),
   forget: async (ids) => {
     during.forget();
     snapshots = snapshots.filter(({ id }) => !ids.includes(id));
@@ -146,12 +161,17 @@ async function backUp() {
 beforeEach(async () => {
   [loops, snapshots, leaderId] = [new OperatedLoops(), [], 1];
   repositoryId = 'first';
-  during.order.mockReset();
-  during.state.mockReset();
-  during.forget.mockReset();
+  lacking = [];
+  for (const step of Object.values(during)) {
+    step.mockReset();
+  }
   nodes = createServer(async (request, answer) => {
     const order = await json(request);
-    during.order(request.url);
+    const error = during.order(request.url, order);
+    if (error !== undefined) {
+      answer.end(JSON.stringify({ error }));
+      return;
+    }
     answer.end(JSON.stringify({ Result: request.url?.endsWith('/save') ? save(order as SaveOrder) : {} }));
   });
   await once(nodes.listen(0, '127.0.0.1'), 'listening');
@@ -373,4 +393,118 @@ it('a restore that finds a dump for a lost home names all steps, as the waiting 
   await expect(restore(runOn(leaderId), ONLY_A, { backup: '', at: Infinity })).rejects.toThrow(
     /`skein volume restore --stdout --backup \w+ a`/,
   );
+});
+
+const PACK_GONE = damageIn('pack 5be04cfd: does not exist');
+const BLOB_LOST = damageIn('tree 60dceba4: file "a" blob 4b520f49 not found in index');
+const states = () => status().Data.map((data) => backupState(data, loops.store.now()));
+const findings = () =>
+  Array.from(
+    checkBackups(status(), loops.store.now()),
+    (one) => `${one.severity} ${one.kind}: ${one.command}`,
+  );
+const onRestore = (error: string) =>
+  during.order.mockImplementation((url: string) => (url.endsWith('/restore') ? error : undefined));
+
+it('a damaged repository is critical until a backup has saved all anew, and no damaged backup goes by itself', async () => {
+  const first = await backUp();
+  during.check.mockReturnValue([PACK_GONE]);
+  await expect(backUp()).rejects.toThrow('the repository is damaged: pack 5be04cfd');
+  expect([states(), findings()]).toEqual([
+    ['failed', 'failed'],
+    ['critical backup-damaged: skein backup now'],
+  ]);
+  expect(status().Cluster?.GoodAt).toBe(first.time);
+
+  const damaged = kept().map(({ snapshotId }) => snapshotId);
+  lacking = snapshots.map(({ id }) => id);
+  during.check.mockReturnValue([BLOB_LOST]);
+  during.order.mockClear();
+  await backUp();
+  expect(during.rebuild).toHaveBeenCalledOnce();
+  expect(during.check).toHaveBeenLastCalledWith('100%');
+  expect(during.order).toHaveBeenCalledWith(
+    expect.stringMatching(/save$/),
+    expect.objectContaining({ parent: '' }),
+  );
+  await backUp();
+  expect([states(), kept().length]).toEqual([['good', 'good'], 4]);
+  expect(findings()).toEqual([`warning backup-damaged: skein backup forget ${damaged.join(' ')}`]);
+
+  await forgetNamed(runOn(leaderId), { forgets: damaged, phase: 'tidying' });
+  expect(findings()).toEqual([]);
+});
+
+it('nobody is told to forget a damaged backup while it is the last one of some data', async () => {
+  await backUp();
+  lacking = snapshots.map(({ id }) => id);
+  during.check.mockReturnValue([BLOB_LOST]);
+  await loops.setNode('n1', { state: 'down' });
+  await expect(backUp()).rejects.toThrow('damaged');
+  await expect(backUp()).rejects.toThrow('damaged');
+  expect(findings()).toContain('critical backup-damaged: skein backup now');
+});
+
+it('what looks like damage only during the prune of another cluster is none', async () => {
+  during.check.mockReturnValueOnce([PACK_GONE]);
+  await backUp();
+  expect(findings()).toEqual([]);
+});
+
+it('a backup whose check could not run is not good, and removes no earlier one', async () => {
+  await backUp();
+  during.check.mockImplementation(() => Promise.reject(backupFailed('restic: it was killed')));
+  await expect(backUp()).rejects.toThrow('restic could not check the repository');
+  expect([states(), kept().length]).toEqual([['failed', 'failed'], 2]);
+  expect(findings()).toEqual(['warning backup-failed: skein backup now']);
+});
+
+it.each([
+  ['the same restore', () => restore(runOn(leaderId), { ...ONLY_A, node: 'n2' }, LAST)],
+  ['a backup', backUp],
+])('a restore that restic fails is critical, until %s succeeds', async (_what, mend) => {
+  const { snapshotId } = await backUp();
+  onRestore('restic: no space left on device');
+  await expect(restore(runOn(leaderId), { ...ONLY_A, node: 'n2' }, LAST)).rejects.toThrow('no space');
+  expect([states(), findings()]).toEqual([['failed', 'good'], ['critical restore-failed: skein backup now']]);
+  during.order.mockReset();
+  await mend();
+  expect([states(), findings()]).toEqual([['good', 'good'], []]);
+  expect(kept().at(-1)).toMatchObject({ snapshotId });
+});
+
+it('a restore that is refused is no finding', async () => {
+  await backUp();
+  onRestore('volume c exists: choose another name');
+  await expect(restore(runOn(leaderId), { ...ONLY_A, as: 'c' }, LAST)).rejects.toThrow('exists');
+  await expect(restore(runOn(leaderId), { ...ONLY_A, names: ['x'] }, LAST)).rejects.toThrow('no backup has');
+  expect(findings()).toEqual([]);
+});
+
+it('a lock that a killed restic has left fails no backup', async () => {
+  during.keys.mockImplementationOnce(() => Promise.reject(repositoryLocked('locked')));
+  expect(await backUp()).toMatchObject({ isComplete: true });
+  expect(during.order.mock.calls[0]?.[0]).toMatch(/unlock$/);
+});
+
+it('a restored cluster does not resume after the former one has made another backup', async () => {
+  await backUp();
+  const former = runOn(leaderId);
+  await loops.clock.advance(60_000);
+  await loops.store.update((tx) => noteRestore(tx, 'drill', []));
+  await refuseDrill(runOn(leaderId));
+  await loops.clock.advance(60_000);
+  await makeBackup(former, NEW_BACKUP);
+  await expect(refuseDrill(runOn(leaderId))).rejects.toThrow('If this is a drill');
+});
+
+it('a move keeps no further backup', async () => {
+  const markOf = (generation: number) => ({ id: 'x', generation, origin: 'n1' });
+  const home = copiesOf(loops.store.view, 'a')[0] ?? expect.fail('no home');
+  await loops.store.update((tx) => putCopy(tx, 'a', { ...home, nextMark: markOf(1) }));
+  await backUp();
+  const lineage = [3, 2, 1].map(markOf);
+  await loops.store.update((tx) => putCopy(tx, 'a', { ...home, nextMark: markOf(3), lineage }));
+  const last = await backUp();
+  expect(kept()).toEqual([last]);
 });

@@ -94,7 +94,10 @@ it('the doctor and the metric show no backup, an old one and a failed one', asyn
   await create('db', ['a']);
   expect(await shown()).toBe('none: There is no backup of volume a.');
   await record('');
-  expect(await shown(1)).toBe('good');
+  expect(await shown(1)).toContain('good: restic has not checked the backups yet');
+  const check = { checkedAt: loops.store.now(), damage: '', corruptFiles: [], damagedBackups: [] };
+  await changeBackups(loops.store, { kind: 'checked', check }, 'series');
+  expect(await shown()).toBe('good');
   expect(await shown(3)).toBe('old: A backup is overdue. The last complete backup is 3 hours old.');
   await record('no room');
   expect(await shown()).toMatch(/^failed: The last backup has failed: no room/);

@@ -171,10 +171,13 @@ export class DataScene extends OperatedLoops {
     const contents = {
       id: 'repository',
       completeAt: time,
+      ids: [],
       times: this.saved.map((one) => one.time),
       data: this.saved,
     };
     await changeBackups(this.store, { kind: 'contents', contents }, 'series');
+    const check = { checkedAt: time, damage: '', corruptFiles: [], damagedBackups: [] };
+    await changeBackups(this.store, { kind: 'checked', check }, 'series');
   }
 
   async type(...lines: readonly string[]): Promise<void> {

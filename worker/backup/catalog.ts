@@ -43,12 +43,20 @@ export interface Backup {
   readonly snapshotId: string;
   readonly clusterId: string;
   readonly series: string;
+  /** When the series began, epoch ms. Absent for one that began before 1.3.0. */
+  readonly seriesAt?: number;
   /** Counts up within the series, also if a clock goes back. */
   readonly number: number;
   /** When it began, epoch ms. */
   readonly time: number;
   readonly isComplete: boolean;
+  /** The earlier generations whose data it has in full, as `generationOf` writes them. */
+  readonly continues?: readonly string[];
   readonly parts: readonly Part[];
+}
+
+export function generationOf(name: string, mark: string): string {
+  return `${mark} ${name}`;
 }
 
 export function draftTags(series: string): readonly string[] {
@@ -134,7 +142,9 @@ export function backupTags(
     tag('series', backup.series),
     tag('number', String(backup.number)),
     tag('time', String(backup.time)),
+    ...(backup.seriesAt === undefined ? [] : [tag('since', String(backup.seriesAt))]),
     ...keys.map((key) => tag('holds', key)),
+    ...(backup.continues ?? []).map((generation) => tag('continues', generation)),
   ];
 }
 
@@ -145,6 +155,8 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
     .filter(({ tags }) => tags.includes('skein-cluster'))
     .map((snapshot): Backup => {
       const keys = valuesOf(snapshot, 'holds');
+      const seriesAt = Number(firstValue(snapshot, 'since')) || 0;
+      const continues = valuesOf(snapshot, 'continues');
       return {
         snapshotId: snapshot.id,
         clusterId: firstValue(snapshot, 'cluster'),
@@ -153,6 +165,8 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
         time: Number(firstValue(snapshot, 'time')) || 0,
         isComplete: snapshot.tags.includes('complete') && keys.every((key) => parts.has(key)),
         parts: keys.flatMap((key) => parts.get(key) ?? []),
+        ...(seriesAt > 0 && { seriesAt }),
+        ...(continues.length > 0 && { continues }),
       };
     })
     .sort((a, b) => b.time - a.time);

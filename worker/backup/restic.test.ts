@@ -1,4 +1,6 @@
 // The real restic, in the oldest and in a recent version, against folders and a small REST server on the loopback.
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -8,7 +10,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { BackupStatus } from '../../shared/api/backups.ts';
 import { systemClock as clock } from '../../shared/clock.ts';
+import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { condaTool } from '../../test/support/conda_tools.ts';
 import { Restic } from './restic.ts';
 
@@ -97,6 +101,26 @@ describe.each(PROGRAMS)('%s', (program = '') => {
     await expect(served().forget(ids, signal)).rejects.toThrow(/403.*`skein backup set --append-only`/);
     expect((await files()).filter((name) => !before.includes(name) && !name.startsWith('locks'))).toEqual([]);
   });
+
+  it('finds a corrupt file, and after the advised move a new backup is whole', async () => {
+    const [path, source] = [join(folder, 'second repository'), { paths: [join(data(), 'kept')], parent: '' }];
+    const restic = open(path);
+    await restic.create(signal);
+    await writeFile(join(data(), 'kept'), randomBytes(100_000));
+    const damaged = await restic.backup(source, [], work);
+    execFileSync('sh', ['-c', 'printf spoiled | dd conv=notrunc status=none of="$(find data -size +90k)"'], {
+      cwd: path,
+    });
+    const CorruptFiles = (await restic.check('128M', signal)).flatMap(({ file }) => file ?? []);
+    const Cluster = { Repository: path, Damage: 'it is damaged', CorruptFiles };
+    const [finding] = checkBackups({ Cluster, Data: [] } as unknown as BackupStatus, 0);
+    execFileSync('sh', ['-c', `skein() { :; }; ${finding?.command}`]);
+    expect(await restic.check('100%', signal)).toMatchObject([{ kind: 'index' }]);
+    await restic.rebuildIndex(signal);
+    expect(await restic.isWhole([damaged], signal)).toBe(false);
+    await restic.backup(source, [], work);
+    expect(await restic.check('100%', signal)).toEqual([]);
+  }, 120_000);
 
   it('gives the reason why a target does not open', async () => {
     mood = 'broken';

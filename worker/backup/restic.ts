@@ -8,6 +8,7 @@ import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
 import { type SpawnRequest, textOf } from '../kernel/process/spawn.ts';
 import { backupFailed, hasCode } from './errors.ts';
 import { type Call, type Input, type ResticFolders, type ResticPlace, runRestic } from './restic_process.ts';
+import { type Damage, damageIn, isFailedRead } from './restic_reason.ts';
 import type { StallWatch } from './stall.ts';
 import { checkTarget } from './target.ts';
 
@@ -19,6 +20,12 @@ const ANSWER_MS = 120_000;
 const OPEN_MS = 35_000;
 /** restic 0.14 cannot wait for a lock. These pauses add up to five minutes. */
 const LOCK_PAUSES_MS = [0, 2_000, 4_000, 9_000, 15_000, 30_000, 60_000, 60_000, 60_000, 60_000];
+/** restic takes the lock of another host for stale if that has not renewed it for 30 minutes. These add up to 35. */
+export const UNTIL_STALE_MS = [...LOCK_PAUSES_MS, ...Array.from({ length: 30 }, () => 60_000)];
+/** For work on the whole repository. */
+const LONG_MS = 48 * 3_600_000;
+/** Of each kind. */
+const MAX_DAMAGES = 20;
 /** About 100,000 snapshots. */
 const MAX_LIST_BYTES = 128 * 1024 * 1024;
 const FORGOTTEN_AT_ONCE = 5_000;
@@ -75,8 +82,9 @@ export class Restic {
     await this.ask(['init'], signal, OPEN_MS);
   }
 
+  /** Takes the lock that a backup takes. @throws SkeinError `repository-locked` */
   async keyIds(signal: AbortSignal): Promise<readonly string[]> {
-    return (await this.ask(['list', 'keys', '--no-lock', '--quiet'], signal)).match(/^[\da-f]{64}$/gm) ?? [];
+    return (await this.ask(['list', 'keys', '--quiet'], signal)).match(/^[\da-f]{64}$/gm) ?? [];
   }
 
   async snapshots(signal: AbortSignal): Promise<readonly Snapshot[]> {
@@ -106,8 +114,12 @@ export class Restic {
   }
 
   /** Repeats work that finds the repository locked. */
-  async whenUnlocked<T>({ signal, onProgress }: Work, work: () => Promise<T>): Promise<T> {
-    for (const pauseMs of LOCK_PAUSES_MS) {
+  async whenUnlocked<T>(
+    { signal, onProgress }: Work,
+    work: () => Promise<T>,
+    pausesMs: readonly number[] = LOCK_PAUSES_MS,
+  ): Promise<T> {
+    for (const pauseMs of pausesMs) {
       try {
         return await work();
       } catch (error) {
@@ -156,6 +168,52 @@ export class Restic {
       await this.run(['forget', '--quiet', '--', ...some], { signal, read: discard });
     }
     await this.run(['prune', '--quiet'], { signal, read: discard });
+  }
+
+  /**
+   * Takes no lock, because restic's would keep all other work out. So a prune at the same time looks like damage.
+   * @param subset the data to read, as restic's `--read-data-subset` takes it. Empty: only the index and the folders
+   */
+  check(subset: string, signal: AbortSignal): Promise<readonly Damage[]> {
+    const read = subset === '' ? [] : [`--read-data-subset=${subset}`];
+    return this.damageOf(['check', '--no-lock', '--quiet', ...read], signal);
+  }
+
+  /** Whether the index has all data of these snapshots. */
+  async isWhole(ids: readonly string[], signal: AbortSignal): Promise<boolean> {
+    return (await this.damageOf(['stats', '--quiet', '--mode=raw-data', '--', ...ids], signal)).length === 0;
+  }
+
+  /** Makes the index say what the repository has. It deletes no data and no snapshot. */
+  async rebuildIndex(signal: AbortSignal): Promise<void> {
+    await this.run(['rebuild-index', '--quiet'], { signal, limitMs: LONG_MS, read: discard });
+  }
+
+  /** @throws if restic fails for another reason */
+  private async damageOf(command: readonly string[], signal: AbortSignal): Promise<readonly Damage[]> {
+    const found: Damage[] = [];
+    let hasMissed = false;
+    const hear = (line: string) => {
+      const damage = damageIn(line);
+      hasMissed ||= isFailedRead(line);
+      if (damage !== undefined && found.filter(({ kind }) => kind === damage.kind).length < MAX_DAMAGES) {
+        found.push(damage);
+      }
+      // restic 0.14 would try for a minute to read each file that is gone.
+      return damage?.kind === 'index' ? backupFailed(damage.text) : undefined;
+    };
+    try {
+      await this.run(command, { signal, limitMs: LONG_MS, hear, read: discard });
+      return [];
+    } catch (error) {
+      signal.throwIfAborted();
+      // Data that old snapshots have lost is no news, and must not hide that the server went away meanwhile.
+      const isOnlyLost = found.every(({ kind }) => kind === 'lost');
+      if (found.length === 0 || (isOnlyLost && hasMissed)) {
+        throw error;
+      }
+      return found;
+    }
   }
 
   private ask(args: readonly string[], signal: AbortSignal, limitMs = ANSWER_MS): Promise<string> {

@@ -47,6 +47,8 @@ export interface Call<T> extends Pick<SpawnRequest, 'view'> {
   readonly limitMs?: number;
   /** For a time without progress. */
   readonly stallMs?: number;
+  /** Takes each line of restic's errors. If it returns an error, restic is ended with that. */
+  readonly hear?: (line: string) => Error | undefined;
   readonly read: (output: Readable, watch: StallWatch) => Promise<T>;
 }
 
@@ -92,7 +94,12 @@ async function follow<T>({ clock, target }: ResticPlace, child: SpawnedProcess, 
   const watch = new StallWatch(clock);
   let said: readonly string[] = [];
   const heard = eachLine(stderr, (line) => {
-    said = [...said, withoutSecrets(target, line).slice(0, MAX_SAID.lineLength)].slice(-MAX_SAID.lines);
+    const harmless = withoutSecrets(target, line).slice(0, MAX_SAID.lineLength);
+    said = [...said, harmless].slice(-MAX_SAID.lines);
+    const verdict = call.hear?.(harmless);
+    if (verdict !== undefined) {
+      over.abort(verdict);
+    }
     if (isRetry(line)) {
       watch.noteRetry();
     }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isHopeless, reasonOf, resticFailure } from './restic_reason.ts';
+import { damageIn, isHopeless, reasonOf, resticFailure } from './restic_reason.ts';
 
 const retry = (file: string, pause: string) =>
   `Stat(<${file}>) returned error, retrying after ${pause}: no such bucket`;
@@ -44,4 +44,32 @@ it('any output gives one line', () => {
     }),
     { seed: 1 },
   );
+});
+
+it('pages of errors give a line or two, with their cause', () => {
+  const lines = Array.from(
+    { length: 40 },
+    (_, index) => `ignoring error for /${'deep/'.repeat(200)}${index}: no space left on device`,
+  );
+  const { message } = resticFailure([...lines, 'Fatal: There were 40 errors']);
+  expect(message).toMatch(/no space left on device Fatal: There were 40 errors$/);
+  expect(message.length).toBeLessThan(340);
+});
+
+it.each([
+  [
+    'error: load <snapshot/1e0bf2ae5b>: invalid data returned',
+    { kind: 'corrupt', file: 'snapshots/1e0bf2ae5b' },
+  ],
+  ['error: error loading index 21fa: LoadRaw(<index/21fa966624>): invalid data returned', { kind: 'index' }],
+  ['pack 79132655: unexpected file size: got 1000, expected 3000356', { kind: 'index' }],
+  ['  id 1a11189c not found in repository', { kind: 'lost' }],
+])('"%s" is damage', (line, damage) => {
+  expect(damageIn(line)).toMatchObject(damage);
+});
+
+it('a pack that could not be fetched is no damage', () => {
+  expect(
+    damageIn(`pack ${'a'.repeat(64)} contains 1 errors: [partial download error: dial tcp]`),
+  ).toBeUndefined();
 });

@@ -4,14 +4,62 @@ import type { SkeinError } from '../../shared/errors.ts';
 import { backupFailed, repositoryClosed, repositoryLocked } from './errors.ts';
 
 const SHOWN_LINES = 4;
+/** A failed restore has a long line for each file, and they all say the same. */
+const SHOWN_LENGTH = { line: 200, all: 320 };
+const PREFIX = 'restic: ';
 /** restic 0.17 and later retry a wrong login, certificate or bucket for a quarter of an hour. */
 const MAX_RETRIES = 3;
 const RETRY = / returned error, retrying after [\d.a-zµ]+/;
 /** Work that a healthy target does at the first try, or never. */
-const HOPELESS = /^(?:\w+\(<config\/|Remove\(<snapshot\/)/;
+const HOPELESS = /^(?:\w+\(<config\/|Remove\(<(?:snapshot|index)\/)/;
 /** As Go and ssh say it. */
 const UNREACHABLE = /\bdial tcp\b|ssh: (?:connect to host|Could not resolve)/;
 const KEPT_SNAPSHOT = /^unable to remove snapshot/;
+
+/** What restic says of a repository that has lost something. The first match counts. */
+const DAMAGES = [
+  [
+    'corrupt',
+    /Pack ID does not match, want (\w{64})|^pack (\w{64}) contains \d+ errors.*(?:verification failed|unexpected pack id)/,
+  ],
+  ['corrupt', /<(snapshot)\/(\w+)>\)?: invalid data returned/],
+  ['index', /^pack \w+: (?:does not exist|unexpected file size)|<index\/\w+>\)?: invalid data returned/],
+  ['unreadable', /ciphertext verification failed/],
+  ['lost', /\bnot found in (?:the )?(?:index|repository)|blob <\w+\/\w+> not found/],
+] as const;
+
+export interface Damage {
+  /**
+   * `index`: the index is wrong, or names a file that is gone. `corrupt`: the content of `file` has changed.
+   * `unreadable`: the same, of a file that restic does not name. `lost`: a snapshot needs data that the index lacks.
+   */
+  readonly kind: (typeof DAMAGES)[number][0];
+  /** Its path in the repository, or the beginning of that. */
+  readonly file?: string;
+  readonly text: string;
+}
+
+/** Undefined for all else, such as a server that does not answer. */
+export function damageIn(line: string): Damage | undefined {
+  for (const [kind, pattern] of DAMAGES) {
+    const [match, first, second] = pattern.exec(line) ?? [];
+    if (match !== undefined) {
+      const pack = first ?? second ?? '';
+      const file = first === 'snapshot' ? `snapshots/${second}` : `data/${pack.slice(0, 2)}/${pack}`;
+      return { kind, text: shortLine(line), ...(kind === 'corrupt' && { file }) };
+    }
+  }
+  return undefined;
+}
+
+export function isFailedRead(line: string): boolean {
+  return isRetry(line) || UNREACHABLE.test(line) || /^Load\(<.* failed: /.test(line);
+}
+
+/** A node tells the leader only the words of its error. */
+export function isResticFailure(message: string): boolean {
+  return message.startsWith(PREFIX);
+}
 
 export function isRetry(line: string): boolean {
   return RETRY.test(line);
@@ -27,12 +75,23 @@ export function isHopeless(lines: readonly string[]): boolean {
 export function reasonOf(lines: readonly string[]): string {
   const all = lines.map((line) => plainText(line).replace(RETRY, '').trim()).filter((line) => line !== '');
   const parts = [...new Set(all.flatMap((line) => line.split(/\s*\n\s*/)))];
-  return [...new Set([...parts.filter(isLockLine), ...parts.slice(-SHOWN_LINES)])].join(' ');
+  const last = parts.slice(-SHOWN_LINES).map(shortLine);
+  while (last.length > 2 && last.join(' ').length > SHOWN_LENGTH.all) {
+    last.shift();
+  }
+  return [...new Set([...parts.filter(isLockLine).slice(-1).map(shortLine), ...last])].join(' ');
+}
+
+/** The cause stands at the end of a line, behind paths and ids. */
+function shortLine(line: string): string {
+  const text = line.trim().replace(/\b([\da-f]{8})[\da-f]{56}\b/g, '$1');
+  const half = SHOWN_LENGTH.line / 2;
+  return text.length <= SHOWN_LENGTH.line ? text : `${text.slice(0, half)}…${text.slice(-half)}`;
 }
 
 /** @param lines its standard error, without secrets */
 export function resticFailure(lines: readonly string[]): SkeinError {
-  const message = `restic: ${reasonOf(lines) || 'it was killed'}`;
+  const message = `${PREFIX}${reasonOf(lines) || 'it was killed'}`;
   if (lines.some(isLockLine)) {
     return repositoryLocked(message);
   }

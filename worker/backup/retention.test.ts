@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { backupTags, draftTags, partTags, readBackups } from './catalog.ts';
 import type { Snapshot } from './restic.ts';
-import { expired, heldOnlyBy, lastOfEarlierGenerations, type Retention } from './retention.ts';
+import { continuedBy, expired, heldOnlyBy, lastOfEarlierGenerations, type Retention } from './retention.ts';
 
 const NO_PERIODS = { hourly: 0, daily: 0, weekly: 0, monthly: 0 };
 
@@ -134,4 +134,33 @@ it.each([
 ])('%s', (_title, counts, kept) => {
   const history = counts.map((count) => ({ mark: 'a.1.n', ...(count !== undefined && { count }) }));
   expect(left(history, { keep: 1 }).map(({ number }) => number)).toEqual(kept);
+});
+
+it('a move does not continue a backup with a higher counter, also after the store has forgotten the counter', () => {
+  const backupOf = (number: number, mark: string, count: number) => {
+    const [marks, counts, paths] = [new Map([['a', mark]]), new Map([['a', count]]), new Map([['a', '/a']])];
+    const part = {
+      snapshotId: '',
+      key: '',
+      kind: 'files',
+      nodeId: 'n',
+      marks,
+      counts,
+      paths,
+      without: new Map(),
+    } as const;
+    return {
+      snapshotId: '',
+      clusterId: 'c',
+      series: 's',
+      number,
+      time: number,
+      isComplete: true,
+      parts: [part],
+    };
+  };
+  const old = backupOf(1, 'old', 9);
+  const after = (count: number) => [{ name: 'a', mark: 'old', count }];
+  expect([9, 5].map((count) => continuedBy(after(count), [old]))).toEqual([['old a'], []]);
+  expect(continuedBy(after(0), [backupOf(2, 'new', 1), old])).toEqual([]);
 });

@@ -1,6 +1,7 @@
 // Chooses the snapshots that may be forgotten. Pure.
 import type { BackupSettings, Periods } from '../../shared/model/volumes/backup.ts';
-import { type Backup, type Part, readBackups, seriesOf } from './catalog.ts';
+import type { Ancestor } from '../../shared/protocol/backup.ts';
+import { type Backup, generationOf, type Part, readBackups, seriesOf } from './catalog.ts';
 import type { Snapshot } from './restic.ts';
 
 const HOUR_MS = 3_600_000;
@@ -43,13 +44,47 @@ export function expired(
     ...backups.filter(({ number }) => number >= oldest),
     ...(periods === undefined ? [] : lastOfPeriods(complete, periods)),
   ]);
-  const spared = [...lastOfGenerations(backups), ...aheadOfHomes(backups)];
+  const spared = [...lastOfEnded(backups), ...aheadOfHomes(backups)];
   const needed = snapshotsOf([...kept, ...spared.map(({ backup }) => backup)]);
   return own.map(({ id }) => id).filter((id) => !needed.has(id));
 }
 
 export function lastOfGenerations(newestFirst: readonly Backup[]): readonly LastSaved[] {
   return byGeneration(newestFirst).flatMap((saved) => saved.slice(0, 1));
+}
+
+/** A move or a failover begins a generation that has all rows of the one before. So that one needs no backup of its own. */
+function lastOfEnded(newestFirst: readonly Backup[]): readonly LastSaved[] {
+  return lastOfGenerations(newestFirst).filter(({ name, backup, part }) => {
+    const generation = generationOf(name, part.marks.get(name) ?? '');
+    const later = newestFirst.slice(0, newestFirst.indexOf(backup));
+    return !later.some(({ continues }) => continues?.includes(generation));
+  });
+}
+
+/** Of the ancestors of the data in a new backup, those whose last backup has nothing that the data lacks. */
+export function continuedBy(
+  ancestors: readonly Ancestor[],
+  newestFirst: readonly Backup[],
+): readonly string[] {
+  const last = lastOfGenerations(newestFirst);
+  const isContinued = ({ name, mark, count }: Ancestor) => {
+    const saved = last.find((one) => one.name === name && one.part.marks.get(name) === mark);
+    if (saved === undefined) {
+      return false;
+    }
+    const later = newestFirst
+      .slice(0, newestFirst.indexOf(saved.backup))
+      .find(({ parts }) => parts.some(({ marks }) => marks.has(name)));
+    // The first backup after the move has decided, because the store forgets the counter with the copy that was left.
+    if (later !== undefined && countIn(saved) > 0) {
+      return later.continues?.includes(generationOf(name, mark)) === true;
+    }
+    // The host went back to a snapshot before the move, so the backup has rows that the move did not carry.
+    const isAhead = count > 0 && countIn(saved) > count;
+    return !isAhead;
+  };
+  return ancestors.filter(isContinued).map(({ name, mark }) => generationOf(name, mark));
 }
 
 /**
@@ -94,7 +129,7 @@ function byGeneration(newestFirst: readonly Backup[]): readonly (readonly LastSa
 
 /** Of the generations that the last complete backup of their cluster no longer has. */
 export function lastOfEarlierGenerations(newestFirst: readonly Backup[]): readonly LastSaved[] {
-  return lastOfGenerations(newestFirst).filter(({ backup }) =>
+  return lastOfEnded(newestFirst).filter(({ backup }) =>
     newestFirst.some(
       ({ clusterId, isComplete, time }) => isComplete && clusterId === backup.clusterId && time > backup.time,
     ),
@@ -105,6 +140,12 @@ export function lastOfEarlierGenerations(newestFirst: readonly Backup[]): readon
 export function heldOnlyBy(all: readonly Backup[], forgotten: readonly Backup[]): readonly string[] {
   const needed = snapshotsOf(all.filter((backup) => !forgotten.includes(backup)));
   return [...snapshotsOf(forgotten)].filter((id) => !needed.has(id));
+}
+
+/** The first passes, and the parts of backups that were cut off. */
+export function unheld(snapshots: readonly Snapshot[], series: string): readonly string[] {
+  const held = snapshotsOf(readBackups(snapshots));
+  return snapshots.filter((one) => seriesOf(one) === series && !held.has(one.id)).map(({ id }) => id);
 }
 
 /** As in restic, only periods that have a backup count. So a long outage removes nothing. */

@@ -91,11 +91,11 @@ export function resticRoutes(
   );
   app.post(
     '/skein/backups/off',
-    atLeader((_fields, followed) => backups().change('off', followed)),
+    atLeader((_fields, followed) => backups().off(followed)),
   );
   app.post(
     '/skein/backups/resume',
-    atLeader((_fields, followed) => backups().change('resume', followed)),
+    atLeader((fields, followed) => backups().resume(fields.boolean('Force'), followed)),
   );
   app.post(
     '/skein/backups/now',

@@ -1,5 +1,6 @@
 // The ways of `advice.ts` that go through a backup. They follow what the last good backup holds, because a label says only
 // what the next one will hold. Pure.
+import { restoreRestCommand } from '../../../shared/api/backups.ts';
 import { humanDuration } from '../../../shared/formats/units.ts';
 import { domainsOf } from '../../../shared/model/networks/domains.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -49,8 +50,9 @@ export function backupWays(on: Case, target?: Site): readonly Way[] {
     return [dumpWay(on, dumps, files, target)];
   }
   // The state in a backup is older than the record of that backup.
-  if (isLostNode(view, home.nodeId) && clusterOf(view)?.backups !== undefined) {
-    const commands = [...freeingCommands(on, target), 'skein backup restore'];
+  const backups = clusterOf(view)?.backups;
+  if (isLostNode(view, home.nodeId) && backups !== undefined) {
+    const commands = [...freeingCommands(on, target), restoreRestCommand(backups.restoredFrom?.id)];
     return [way('restore', 'bring back what the backup has with', commands)];
   }
   if (files.length === 0) {

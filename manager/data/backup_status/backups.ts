@@ -1,10 +1,16 @@
 // Says how each home is backed up, and how that last went. It reads only the store, so every manager can answer. Pure.
-import type { BackupFacts, BackupStatus, DataBackup, LeftOutData } from '../../../shared/api/backups.ts';
+import type {
+  BackupFacts,
+  BackupStatus,
+  DataBackup,
+  LeftOutData,
+  Soundness,
+} from '../../../shared/api/backups.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { PAUSED_FOR_BACKUP } from '../../../shared/model/task.ts';
-import { hasFeature } from '../../../shared/model/features.ts';
-import { type BackupOutcome, NO_OUTCOME } from '../../../shared/model/volumes/backup.ts';
+import { hasFeature, managerUpgradeProblem } from '../../../shared/model/features.ts';
+import { type BackupOutcome, type ClusterBackups, NO_OUTCOME } from '../../../shared/model/volumes/backup.ts';
 import { nameFor, sourceOf } from '../../../shared/task_data.ts';
 import { withLastGood } from './backup_outcomes.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -65,6 +71,7 @@ export function backupStatus(view: ReadView): BackupStatus {
         NextAt: backups.dueAt,
         PruneError: backups.pruneError,
         ...factsOf(backups.outcome),
+        ...(managersKnowChecks(view) && soundnessOf(backups)),
       },
     }),
     Data: data,
@@ -72,6 +79,21 @@ export function backupStatus(view: ReadView): BackupStatus {
       .flatMap((service) => leftOutOfService(view, service))
       .slice(0, MAX_GAPS),
     PausedTasks: backups === undefined ? [] : pausedTasks(view),
+  };
+}
+
+export function managersKnowChecks(view: ReadView): boolean {
+  return managerUpgradeProblem(view.managers(), 'findings', '') === undefined;
+}
+
+function soundnessOf({ check, failedRestore, restoredFrom }: ClusterBackups): Soundness {
+  return {
+    CheckedAt: check?.checkedAt ?? 0,
+    Damage: check?.damage ?? '',
+    CorruptFiles: check?.corruptFiles ?? [],
+    DamagedBackups: check?.damagedBackups ?? [],
+    RestoreError: failedRestore?.error ?? '',
+    RestoredFrom: restoredFrom?.id ?? '',
   };
 }
 
@@ -102,12 +124,15 @@ export function dataBackup(view: ReadView, home: CopyRecord): DataBackup {
   const { spec, copy } = home;
   const method = methodOf(view, home);
   const last = lastBackupOf(view, home);
-  const schedule = clusterOf(view)?.backups?.settings.schedule ?? '';
+  const backups = clusterOf(view)?.backups;
+  const schedule = backups?.settings.schedule ?? '';
+  const failedRestore = backups?.failedRestore;
   return {
     Name: spec.name,
     Node: copy.hostname,
     Method: method.kind,
     ...factsOf(last?.isOwn ? withLastGood(copy.backup, { time: last.time }, schedule) : copy.backup),
+    ...(failedRestore?.names.includes(spec.name) && { Error: failedRestore.error }),
     ...(method.kind === 'files' && method.without.length > 0 && { Without: method.without }),
     ...(last?.isOwn === false && { EarlierAt: last.time }),
     ...(last?.holds && { Holds: last.holds }),

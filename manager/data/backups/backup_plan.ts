@@ -4,13 +4,14 @@ import { hasFeature } from '../../../shared/model/features.ts';
 import type { ImagePin, KeptImage } from '../../../shared/model/image.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
-import { unsavedText } from '../../../shared/model/volumes/backup.ts';
+import { markText, unsavedText } from '../../../shared/model/volumes/backup.ts';
 import { dataText } from '../../../shared/model/volumes/volume.ts';
-import type { BackupJob } from '../../../shared/protocol/backup.ts';
+import type { Ancestor, BackupJob } from '../../../shared/protocol/backup.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
 import { isConverting } from '../homes/mirror_records.ts';
 import { isUnused, localHomes, methodOf } from '../backup_status/backups.ts';
-import { expectedAt } from '../homes/marks.ts';
+import { lastCount } from '../homes/counts.ts';
+import { expectedAt, lineageOf } from '../homes/marks.ts';
 import { unsettledMoves } from '../../operations/move_records.ts';
 import { type CopyRecord, usersOn } from '../homes/records.ts';
 import { hostText } from '../words/waits.ts';
@@ -104,6 +105,7 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
       { name, ...(expected && { expected }), without: method.kind === 'files' ? method.without : [] },
     ].sort((a, b) => (a.name < b.name ? -1 : 1));
     const advice = [...(jobs.get(key)?.advice ?? []), ...adviceFor(view, home)];
+    const continues = [...(jobs.get(key)?.continues ?? []), ...ancestorsOf(view, home)];
     jobs.set(key, {
       kind: dump === undefined ? 'files' : 'dump',
       names: data.map((one) => one.name),
@@ -113,9 +115,16 @@ function jobsOf(view: ReadView, group: HomeGroup): readonly BackupJob[] {
       ...(dump && { dump }),
       ...(place.obstacle === '' && busyText(view, home) !== '' && { isBusy: true }),
       ...(advice.length > 0 && { advice }),
+      ...(continues.length > 0 && { continues }),
     });
   }
   return [...jobs.values()];
+}
+
+function ancestorsOf(view: ReadView, { spec: { name }, copy }: CopyRecord): readonly Ancestor[] {
+  return lineageOf(copy)
+    .slice(1)
+    .map((mark) => ({ name, mark: markText(mark), count: lastCount(view, name, mark) }));
 }
 
 /** Data that is not the one last written must never become the last good backup of its generation. */

@@ -14,7 +14,7 @@ import type { BackupChange, BackupReport, RepositoryContents } from '../../../sh
 import { beginningOf } from '../../../shared/text.ts';
 import { notSupported, precondition } from '../../control/errors.ts';
 import { imageVolumesAmong } from '../backup_status/backup_gaps.ts';
-import { localHomes } from '../backup_status/backups.ts';
+import { localHomes, managersKnowChecks } from '../backup_status/backups.ts';
 import { lineageOf } from '../homes/marks.ts';
 import { changeHome } from '../homes/change_home.ts';
 import { copyOn } from '../homes/records.ts';
@@ -27,6 +27,7 @@ import {
   savedNames,
   withLastGood,
 } from '../backup_status/backup_outcomes.ts';
+import { withCheck, withoutVerdicts, withRestore, withVerdictsOn } from './soundness.ts';
 import { endWorkOfSavedState, makeRoom } from './turns.ts';
 
 /** The store, or an attempt's way to it. */
@@ -37,14 +38,14 @@ export type Writer = Pick<Store, 'view' | 'now'> & {
 const MAX_ERROR_LENGTH = 500;
 /** Records in one transaction. */
 const BATCH = 50;
-const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, times: [], data: [] };
+const NO_CONTENTS: RepositoryContents = { id: '', completeAt: 0, times: [], ids: [], data: [] };
 
 /** @param series is used if the cluster has none */
 export async function changeBackups(store: Writer, change: BackupChange, series: Id): Promise<void> {
   const before = clusterOf(store.view)?.backups;
   const contents = contentsAfter(change, before);
   await store.update((tx) => {
-    if (change.kind !== 'contents' && change.kind !== 'unnamed') {
+    if (change.kind === 'set' || change.kind === 'resume' || change.kind === 'off') {
       makeRoom(tx);
     }
     const backups = changed(tx, change, series);
@@ -144,8 +145,8 @@ export function noteRestore(tx: WriteTransaction, series: Id, lost: readonly Nod
     })),
   ].filter(({ nodeId, labels }) => tx.volumesByNode(nodeId).length + Object.keys(labels).length > 0);
   // The state may come from a copy of the repository, which has another id.
-  const { repositoryId: _, ...stored } = cluster.backups;
-  const backups = { ...stored, series, isPaused: true };
+  const { repositoryId: _, ...stored } = withoutVerdicts(cluster.backups);
+  const backups = { ...stored, series, seriesAt: Math.floor(tx.now), isPaused: true };
   tx.update('cluster', { ...cluster, backups, ...(lostNodes.length > 0 && { lostNodes }) });
 }
 
@@ -192,7 +193,7 @@ function withContents(
   before: ClusterBackups,
   contents: RepositoryContents,
 ): ClusterBackups {
-  const { repositoryId: _id, saved: _saved, ...backups } = before;
+  const { repositoryId: _id, saved: _saved, ...backups } = withVerdictsOn(before, contents);
   const isKnown = managersKnowRules(tx);
   return {
     ...backups,
@@ -211,6 +212,7 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
       ...before,
       settings,
       series: before?.series ?? series,
+      ...(before === undefined && managersKnowChecks(tx) && { seriesAt: Math.floor(tx.now) }),
       isPaused: before?.isPaused ?? false,
       // A backup that gave way to this change stays due.
       dueAt:
@@ -229,6 +231,15 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
     const { imageVolumes: _, ...backups } = before;
     const imageVolumes = managersKnowRules(tx) ? imageVolumesAmong(tx, change.volumes) : [];
     return { ...backups, ...(imageVolumes.length > 0 && { imageVolumes }) };
+  }
+  if (change.kind === 'chosen') {
+    return { ...before, restoredFrom: change.backup };
+  }
+  if (change.kind === 'checked' && managersKnowChecks(tx)) {
+    return withCheck(before, change.check);
+  }
+  if (change.kind === 'read' && managersKnowChecks(tx)) {
+    return withRestore(before, change.restore);
   }
   return change.kind === 'resume'
     ? { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.now) }

@@ -74,6 +74,32 @@ export interface ImageVolume {
   readonly target: string;
 }
 
+export interface ChosenBackup {
+  /** The beginning of its snapshot's id. */
+  readonly id: string;
+  readonly time: number;
+}
+
+/** What restic found at the last check that came to an end. */
+export interface RepositoryCheck {
+  readonly checkedAt: number;
+  /** restic's words. Empty if the last backup is sound, and the next one can rely on the repository. */
+  readonly damage: string;
+  /** Their content has changed. Each is a path in the repository, or its beginning. */
+  readonly corruptFiles: readonly string[];
+  /** The ids of earlier backups that have lost data for good. */
+  readonly damagedBackups: readonly string[];
+}
+
+/** restic itself has failed. A restore that skein refuses, or that a person cancels, is not one. */
+export interface FailedRestore {
+  /** Of volumes and folders. None if restic could not even list the backups. */
+  readonly names: readonly string[];
+  /** The id of the backup, or empty. */
+  readonly backup: string;
+  readonly error: string;
+}
+
 export interface ClusterBackups {
   readonly settings: BackupSettings;
   /** The cluster forgets only snapshots of its own series. A restored cluster begins a new one. */
@@ -90,6 +116,13 @@ export interface ClusterBackups {
   readonly saved?: readonly SavedName[];
   /** As the nodes named them at the last backup. Absent if there was none. */
   readonly imageVolumes?: readonly ImageVolume[];
+  /** When the series began. Absent for one that began before 1.3.0. */
+  readonly seriesAt?: number;
+  /** The backup that a person chose for the restore of this cluster. Later ones of other series do not count. */
+  readonly restoredFrom?: ChosenBackup;
+  readonly check?: RepositoryCheck;
+  /** It ends when the same restore succeeds, or when restic has read the whole repository. */
+  readonly failedRestore?: FailedRestore;
 }
 
 /** A node that a restore has given up with its disk. A new machine of that name has none of its data. */

@@ -39,6 +39,7 @@ import type { CancelOperationRequest as _skein_v1_CancelOperationRequest, Cancel
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { ChallengeRecord as _skein_v1_ChallengeRecord, ChallengeRecord__Output as _skein_v1_ChallengeRecord__Output } from './skein/v1/ChallengeRecord.ts';
 import type { ChangeMirrorRequest as _skein_v1_ChangeMirrorRequest, ChangeMirrorRequest__Output as _skein_v1_ChangeMirrorRequest__Output } from './skein/v1/ChangeMirrorRequest.ts';
+import type { ChosenBackup as _skein_v1_ChosenBackup, ChosenBackup__Output as _skein_v1_ChosenBackup__Output } from './skein/v1/ChosenBackup.ts';
 import type { ClosedPort as _skein_v1_ClosedPort, ClosedPort__Output as _skein_v1_ClosedPort__Output } from './skein/v1/ClosedPort.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
@@ -79,6 +80,7 @@ import type { EnginePlugin as _skein_v1_EnginePlugin, EnginePlugin__Output as _s
 import type { EventActor as _skein_v1_EventActor, EventActor__Output as _skein_v1_EventActor__Output } from './skein/v1/EventActor.ts';
 import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _skein_v1_ExpectedData__Output } from './skein/v1/ExpectedData.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
+import type { FailedRestore as _skein_v1_FailedRestore, FailedRestore__Output as _skein_v1_FailedRestore__Output } from './skein/v1/FailedRestore.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FilterValues as _skein_v1_FilterValues, FilterValues__Output as _skein_v1_FilterValues__Output } from './skein/v1/FilterValues.ts';
 import type { FormerMirrorNode as _skein_v1_FormerMirrorNode, FormerMirrorNode__Output as _skein_v1_FormerMirrorNode__Output } from './skein/v1/FormerMirrorNode.ts';
@@ -183,6 +185,7 @@ import type { RemoveNodeRequest as _skein_v1_RemoveNodeRequest, RemoveNodeReques
 import type { RemoveStackRequest as _skein_v1_RemoveStackRequest, RemoveStackRequest__Output as _skein_v1_RemoveStackRequest__Output } from './skein/v1/RemoveStackRequest.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
+import type { RepositoryCheck as _skein_v1_RepositoryCheck, RepositoryCheck__Output as _skein_v1_RepositoryCheck__Output } from './skein/v1/RepositoryCheck.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
 import type { ResourceRequirements as _skein_v1_ResourceRequirements, ResourceRequirements__Output as _skein_v1_ResourceRequirements__Output } from './skein/v1/ResourceRequirements.ts';
 import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skein_v1_ResourceSet__Output } from './skein/v1/ResourceSet.ts';
@@ -299,6 +302,7 @@ export interface ProtoGrpcType {
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       ChallengeRecord: MessageTypeDefinition<_skein_v1_ChallengeRecord, _skein_v1_ChallengeRecord__Output>
       ChangeMirrorRequest: MessageTypeDefinition<_skein_v1_ChangeMirrorRequest, _skein_v1_ChangeMirrorRequest__Output>
+      ChosenBackup: MessageTypeDefinition<_skein_v1_ChosenBackup, _skein_v1_ChosenBackup__Output>
       ClosedPort: MessageTypeDefinition<_skein_v1_ClosedPort, _skein_v1_ClosedPort__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
@@ -348,6 +352,7 @@ export interface ProtoGrpcType {
       ExpectedData: MessageTypeDefinition<_skein_v1_ExpectedData, _skein_v1_ExpectedData__Output>
       ExplainedState: EnumTypeDefinition
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
+      FailedRestore: MessageTypeDefinition<_skein_v1_FailedRestore, _skein_v1_FailedRestore__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FilterValues: MessageTypeDefinition<_skein_v1_FilterValues, _skein_v1_FilterValues__Output>
       FormerMirrorNode: MessageTypeDefinition<_skein_v1_FormerMirrorNode, _skein_v1_FormerMirrorNode__Output>
@@ -470,6 +475,7 @@ export interface ProtoGrpcType {
       RemoveStackRequest: MessageTypeDefinition<_skein_v1_RemoveStackRequest, _skein_v1_RemoveStackRequest__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
+      RepositoryCheck: MessageTypeDefinition<_skein_v1_RepositoryCheck, _skein_v1_RepositoryCheck__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>
       ResourceRequirements: MessageTypeDefinition<_skein_v1_ResourceRequirements, _skein_v1_ResourceRequirements__Output>
       ResourceSet: MessageTypeDefinition<_skein_v1_ResourceSet, _skein_v1_ResourceSet__Output>

@@ -42,6 +42,7 @@ import type { CaConfig as _skein_v1_CaConfig, CaConfig__Output as _skein_v1_CaCo
 import type { Certificate as _skein_v1_Certificate, Certificate__Output as _skein_v1_Certificate__Output } from './skein/v1/Certificate.ts';
 import type { ChallengeRecord as _skein_v1_ChallengeRecord, ChallengeRecord__Output as _skein_v1_ChallengeRecord__Output } from './skein/v1/ChallengeRecord.ts';
 import type { ChallengeTokens as _skein_v1_ChallengeTokens, ChallengeTokens__Output as _skein_v1_ChallengeTokens__Output } from './skein/v1/ChallengeTokens.ts';
+import type { ChosenBackup as _skein_v1_ChosenBackup, ChosenBackup__Output as _skein_v1_ChosenBackup__Output } from './skein/v1/ChosenBackup.ts';
 import type { ClosedPort as _skein_v1_ClosedPort, ClosedPort__Output as _skein_v1_ClosedPort__Output } from './skein/v1/ClosedPort.ts';
 import type { Cluster as _skein_v1_Cluster, Cluster__Output as _skein_v1_Cluster__Output } from './skein/v1/Cluster.ts';
 import type { ClusterBackups as _skein_v1_ClusterBackups, ClusterBackups__Output as _skein_v1_ClusterBackups__Output } from './skein/v1/ClusterBackups.ts';
@@ -73,6 +74,7 @@ import type { EntryFront as _skein_v1_EntryFront, EntryFront__Output as _skein_v
 import type { EntryItem as _skein_v1_EntryItem, EntryItem__Output as _skein_v1_EntryItem__Output } from './skein/v1/EntryItem.ts';
 import type { ExpectedData as _skein_v1_ExpectedData, ExpectedData__Output as _skein_v1_ExpectedData__Output } from './skein/v1/ExpectedData.ts';
 import type { ExternalCa as _skein_v1_ExternalCa, ExternalCa__Output as _skein_v1_ExternalCa__Output } from './skein/v1/ExternalCa.ts';
+import type { FailedRestore as _skein_v1_FailedRestore, FailedRestore__Output as _skein_v1_FailedRestore__Output } from './skein/v1/FailedRestore.ts';
 import type { FileTarget as _skein_v1_FileTarget, FileTarget__Output as _skein_v1_FileTarget__Output } from './skein/v1/FileTarget.ts';
 import type { FindPath as _skein_v1_FindPath, FindPath__Output as _skein_v1_FindPath__Output } from './skein/v1/FindPath.ts';
 import type { FormerMirrorNode as _skein_v1_FormerMirrorNode, FormerMirrorNode__Output as _skein_v1_FormerMirrorNode__Output } from './skein/v1/FormerMirrorNode.ts';
@@ -152,6 +154,7 @@ import type { ReleaseOrigin as _skein_v1_ReleaseOrigin, ReleaseOrigin__Output as
 import type { RemovedAssignment as _skein_v1_RemovedAssignment, RemovedAssignment__Output as _skein_v1_RemovedAssignment__Output } from './skein/v1/RemovedAssignment.ts';
 import type { ReplicatedJobMode as _skein_v1_ReplicatedJobMode, ReplicatedJobMode__Output as _skein_v1_ReplicatedJobMode__Output } from './skein/v1/ReplicatedJobMode.ts';
 import type { ReplicatedMode as _skein_v1_ReplicatedMode, ReplicatedMode__Output as _skein_v1_ReplicatedMode__Output } from './skein/v1/ReplicatedMode.ts';
+import type { RepositoryCheck as _skein_v1_RepositoryCheck, RepositoryCheck__Output as _skein_v1_RepositoryCheck__Output } from './skein/v1/RepositoryCheck.ts';
 import type { ResourceLimits as _skein_v1_ResourceLimits, ResourceLimits__Output as _skein_v1_ResourceLimits__Output } from './skein/v1/ResourceLimits.ts';
 import type { ResourceRequirements as _skein_v1_ResourceRequirements, ResourceRequirements__Output as _skein_v1_ResourceRequirements__Output } from './skein/v1/ResourceRequirements.ts';
 import type { ResourceSet as _skein_v1_ResourceSet, ResourceSet__Output as _skein_v1_ResourceSet__Output } from './skein/v1/ResourceSet.ts';
@@ -270,6 +273,7 @@ export interface ProtoGrpcType {
       Certificate: MessageTypeDefinition<_skein_v1_Certificate, _skein_v1_Certificate__Output>
       ChallengeRecord: MessageTypeDefinition<_skein_v1_ChallengeRecord, _skein_v1_ChallengeRecord__Output>
       ChallengeTokens: MessageTypeDefinition<_skein_v1_ChallengeTokens, _skein_v1_ChallengeTokens__Output>
+      ChosenBackup: MessageTypeDefinition<_skein_v1_ChosenBackup, _skein_v1_ChosenBackup__Output>
       ClosedPort: MessageTypeDefinition<_skein_v1_ClosedPort, _skein_v1_ClosedPort__Output>
       Cluster: MessageTypeDefinition<_skein_v1_Cluster, _skein_v1_Cluster__Output>
       ClusterBackups: MessageTypeDefinition<_skein_v1_ClusterBackups, _skein_v1_ClusterBackups__Output>
@@ -306,6 +310,7 @@ export interface ProtoGrpcType {
       EntryItem: MessageTypeDefinition<_skein_v1_EntryItem, _skein_v1_EntryItem__Output>
       ExpectedData: MessageTypeDefinition<_skein_v1_ExpectedData, _skein_v1_ExpectedData__Output>
       ExternalCa: MessageTypeDefinition<_skein_v1_ExternalCa, _skein_v1_ExternalCa__Output>
+      FailedRestore: MessageTypeDefinition<_skein_v1_FailedRestore, _skein_v1_FailedRestore__Output>
       FileTarget: MessageTypeDefinition<_skein_v1_FileTarget, _skein_v1_FileTarget__Output>
       FindPath: MessageTypeDefinition<_skein_v1_FindPath, _skein_v1_FindPath__Output>
       FormerMirrorNode: MessageTypeDefinition<_skein_v1_FormerMirrorNode, _skein_v1_FormerMirrorNode__Output>
@@ -402,6 +407,7 @@ export interface ProtoGrpcType {
       RemovedAssignment: MessageTypeDefinition<_skein_v1_RemovedAssignment, _skein_v1_RemovedAssignment__Output>
       ReplicatedJobMode: MessageTypeDefinition<_skein_v1_ReplicatedJobMode, _skein_v1_ReplicatedJobMode__Output>
       ReplicatedMode: MessageTypeDefinition<_skein_v1_ReplicatedMode, _skein_v1_ReplicatedMode__Output>
+      RepositoryCheck: MessageTypeDefinition<_skein_v1_RepositoryCheck, _skein_v1_RepositoryCheck__Output>
       ResourceLimits: MessageTypeDefinition<_skein_v1_ResourceLimits, _skein_v1_ResourceLimits__Output>
       ResourceRequirements: MessageTypeDefinition<_skein_v1_ResourceRequirements, _skein_v1_ResourceRequirements__Output>
       ResourceSet: MessageTypeDefinition<_skein_v1_ResourceSet, _skein_v1_ResourceSet__Output>

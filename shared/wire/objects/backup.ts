@@ -53,6 +53,7 @@ export function decodeOutcome(wire: BackupOutcome__Output): BackupOutcome {
 
 export function encodeBackups(backups: ClusterBackups): Encoded<ClusterBackups__Output> {
   const { target, passphrase, schedule, keep, periods, isAppendOnly, maxPauseMs } = backups.settings;
+  const { seriesAt, restoredFrom, check, failedRestore } = backups;
   return {
     target,
     passphrase,
@@ -69,6 +70,15 @@ export function encodeBackups(backups: ClusterBackups): Encoded<ClusterBackups__
     repositoryId: backups.repositoryId ?? '',
     saved: (backups.saved ?? []).map(encodeSaved),
     imageVolumes: backups.imageVolumes ?? [],
+    seriesAtUs: seriesAt === undefined ? undefined : encodeTime(seriesAt),
+    restoredFrom: restoredFrom && { id: restoredFrom.id, timeUs: encodeTime(restoredFrom.time) },
+    check: check && {
+      checkedAtUs: encodeTime(check.checkedAt),
+      damage: check.damage,
+      corruptFiles: check.corruptFiles,
+      damagedBackups: check.damagedBackups,
+    },
+    failedRestore,
   };
 }
 
@@ -77,6 +87,7 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
     wire.target,
     'ClusterBackups.target',
   );
+  const { seriesAtUs, restoredFrom, check, failedRestore } = wire;
   return {
     settings: {
       target: { repository, environment, sshKey, knownHosts, caCert },
@@ -97,6 +108,21 @@ export function decodeBackups(wire: ClusterBackups__Output): ClusterBackups {
       imageVolumes: wire.imageVolumes.map(({ serviceId, target }) => ({ serviceId, target })),
     }),
     ...(wire.saved.length > 0 && { saved: wire.saved.map(decodeSaved) }),
+    ...(seriesAtUs !== undefined && { seriesAt: decodeTime(seriesAtUs, 'ClusterBackups.series_at') }),
+    ...(restoredFrom && {
+      restoredFrom: { id: restoredFrom.id, time: decodeTime(restoredFrom.timeUs, 'ChosenBackup.time') },
+    }),
+    ...(check && {
+      check: {
+        checkedAt: decodeTime(check.checkedAtUs, 'RepositoryCheck.checked_at'),
+        damage: check.damage,
+        corruptFiles: check.corruptFiles,
+        damagedBackups: check.damagedBackups,
+      },
+    }),
+    ...(failedRestore && {
+      failedRestore: { names: failedRestore.names, backup: failedRestore.backup, error: failedRestore.error },
+    }),
   };
 }
 

@@ -3,7 +3,10 @@ import { type Backup, readBackups } from '../../../worker/backup/catalog.ts';
 import type { Restic, Snapshot } from '../../../worker/backup/restic.ts';
 
 type Rows = ReadonlyMap<string, readonly number[]>;
-type Used = Pick<Restic, 'repositoryId' | 'keyIds' | 'snapshots' | 'whenUnlocked' | 'backup' | 'forget'>;
+type Used = Pick<
+  Restic,
+  'repositoryId' | 'keyIds' | 'snapshots' | 'whenUnlocked' | 'backup' | 'check' | 'forget'
+>;
 
 export class Repository {
   private readonly snapshots = new Map<string, Snapshot & { readonly rows: Rows }>();
@@ -16,6 +19,7 @@ export class Repository {
     snapshots: async () => [...this.snapshots.values()],
     whenUnlocked: (_work, work) => work(),
     backup: async (_source, tags) => this.save(tags, new Map()),
+    check: async () => [],
     forget: async (ids) => {
       for (const id of ids) {
         this.snapshots.delete(id);

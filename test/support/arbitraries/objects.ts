@@ -366,8 +366,21 @@ const backups = record<ClusterBackups>(
     saved: fc.array(record<SavedName>({ name: text, time, mark: id, holds }, ['mark', 'holds']), {
       minLength: 1,
     }),
+    seriesAt: time,
+    restoredFrom: record<NonNullable<ClusterBackups['restoredFrom']>>({ id, time }),
+    check: record<NonNullable<ClusterBackups['check']>>({
+      checkedAt: time,
+      damage: text,
+      corruptFiles: texts,
+      damagedBackups: texts,
+    }),
+    failedRestore: record<NonNullable<ClusterBackups['failedRestore']>>({
+      names: texts,
+      backup: text,
+      error: text,
+    }),
   },
-  ['repositoryId', 'saved', 'imageVolumes'],
+  ['repositoryId', 'saved', 'imageVolumes', 'seriesAt', 'restoredFrom', 'check', 'failedRestore'],
 );
 
 export const cluster: Arbitrary<Cluster> = record<Cluster>(

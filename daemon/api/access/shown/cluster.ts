@@ -128,7 +128,7 @@ export const ALERTS = fields('Alerts Mutes', { Channels: fields('Name Type Waiti
 export const BACKUP_STATUS = fields('Data LeftOut PausedTasks', {
   Cluster: fields(
     `GoodAt OldAt Error RepositoryID AppendOnly Schedule Keep KeepHourly KeepDaily KeepWeekly KeepMonthly Paused
-     NextAt PruneError`,
+     NextAt PruneError CheckedAt Damage CorruptFiles DamagedBackups RestoreError RestoredFrom`,
     { Repository: masked },
   ),
 });
