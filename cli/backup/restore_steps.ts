@@ -14,6 +14,6 @@ export async function restoreState(context: Context, request: object): Promise<s
 export async function restoreLostData(context: Context, moment: object): Promise<void> {
   await operate(context, 'restore', moment);
   context.stdout.write(
-    "The cluster is restored. Check its data, then run 'skein backup resume', unless this is a drill.\n",
+    "The cluster is restored. Check its data, then run 'skein backup resume'. In a drill, leave backups paused.\n",
   );
 }

@@ -267,13 +267,12 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     rmSync(stateOf('h1'), { recursive: true });
     await lab.up(1);
     // A scheduled backup that gave way may have left its lock.
-    await byHand('h1', 'restic unlock');
     await byHand(
       'h1',
-      `restic snapshots --tag skein-cluster,complete
-      restic restore latest --tag skein-files,name=data --target restored
-      restic dump latest --tag skein-image /image.tar | skein load
-      restic dump latest --tag skein-cluster /swarm.skein >swarm.skein`,
+      `restic snapshots --no-lock --tag skein-cluster,complete
+      restic restore --no-lock latest --tag skein-files,name=data --target restored
+      restic dump --no-lock latest --tag skein-image /image.tar | skein load
+      restic dump --no-lock latest --tag skein-cluster /swarm.skein >swarm.skein`,
     );
     expect(existsSync(`${FOLDER}/restored${fileOf('h2', 'data')}`)).toBe(true);
     const restore = (variable: string) =>
