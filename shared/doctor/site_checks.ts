@@ -169,7 +169,7 @@ function portsOf({ endpoint, spec }: Service): readonly string[] {
   return [...new Set(names)];
 }
 
-function shouldServe({ spec, schedule }: Service): boolean {
+export function shouldServe({ spec, schedule }: Service): boolean {
   const endsOnPurpose = isJob(spec.mode) || isOneOff(spec) || schedule !== undefined;
   const isScaledAway = spec.mode.kind === 'replicated' && spec.mode.replicas === 0;
   return !endsOnPurpose && !isScaledAway && !isStoppedByUser(spec);

@@ -78,7 +78,7 @@ export interface AlertMessage extends Notice {
 /** A finding that the leader follows. */
 export interface Fault {
   readonly id: string;
-  /** Its absence says nothing while one of these nodes gives no facts. */
+  /** Its absence says nothing while one of these nodes gives no facts, or while this site only starts. */
   readonly witnesses: readonly string[];
 }
 

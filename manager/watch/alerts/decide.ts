@@ -47,7 +47,7 @@ export interface Sighting extends Fault {
 export interface Look {
   /** Each id once. */
   readonly sightings: readonly Sighting[];
-  /** Host names of the nodes that gave no facts. */
+  /** The witnesses that prove nothing now: nodes that gave no facts, and sites that only start. */
   readonly unexamined: ReadonlySet<string>;
   /** False while nodes still find a new leader. Such a look proves neither a fault nor its end. */
   readonly isSettled: boolean;

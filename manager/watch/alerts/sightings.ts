@@ -3,19 +3,24 @@
 import { isOneOff } from '../../../shared/api/one_off.ts';
 import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
 import { type Finding, identityOf, subjectOf } from '../../../shared/doctor/finding.ts';
-import type { Subject } from '../../../shared/model/alert.ts';
+import { shouldServe } from '../../../shared/doctor/site_checks.ts';
+import type { Subject, Watch } from '../../../shared/model/alert.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { labelValue } from '../../../shared/model/meta.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { dataClaim, hasEnded, phaseOf, stackClaim } from '../../../shared/model/operation.ts';
+import { dataClaim, hasEnded, type Operation, phaseOf, stackClaim } from '../../../shared/model/operation.ts';
 import type { Service } from '../../../shared/model/service.ts';
-import { isTerminal } from '../../../shared/model/task.ts';
+import { isServing, isTerminal } from '../../../shared/model/task.ts';
 import type { DataCopy } from '../../../shared/protocol/data.ts';
 import type { ReadView } from '../../store/api.ts';
 import type { Sighting } from './decide.ts';
 
 /** Work that takes longer excuses no finding any more, ms. */
 const EXCUSE_MS = 30 * 60_000;
+/** A deploy excuses a site only so long, because its visitors wait meanwhile, ms. */
+const SITE_EXCUSE_MS = 5 * 60_000;
+/** Before the name of a service. No host name has a space. */
+const SITE_WITNESS = 'site ';
 /** The loss of a node causes findings of these checks about the whole cluster. */
 const FOLLOWS_A_LOSS: readonly Finding['check'][] = ['memory', 'domains'];
 /** An operation in these phases stops no service. */
@@ -49,7 +54,8 @@ export function sightingsOf(all: readonly Finding[], surroundings: Surroundings)
     ...findings.filter(({ site }) => site !== undefined).map((one) => stackOf(serviceOf(one, view))),
   ]);
   troubledStacks.delete('');
-  const busy = busyServices(surroundings);
+  const busy = busyServices(surroundings, EXCUSE_MS);
+  const busySites = busyServices(surroundings, SITE_EXCUSE_MS);
   const sightings = new Map<string, Sighting>();
   for (const finding of findings.toSorted((a, b) => a.severity.localeCompare(b.severity))) {
     const id = identityOf(finding);
@@ -63,15 +69,31 @@ export function sightingsOf(all: readonly Finding[], surroundings: Surroundings)
     const group = culprit?.subject ?? (troubledStacks.has(stack.name) ? stack : subject);
     sightings.set(id, {
       id,
-      witnesses: finding.witnesses ?? [],
+      witnesses:
+        finding.site === undefined ? (finding.witnesses ?? []) : [SITE_WITNESS + finding.site.service],
       finding,
       group,
       scopes: [subject, stack, group, ...stacksOfDomain(subject, view)],
-      isExcused: service !== undefined && !culprit?.isDown && busy(service),
+      isExcused:
+        service !== undefined && !culprit?.isDown && (finding.site === undefined ? busy : busySites)(service),
       services: culprit?.isDown && finding.check === 'nodes' ? [...culprit.services].sort() : [],
     });
   }
   return [...sightings.values()];
+}
+
+/**
+ * The witnesses of the sites that were down, and do not serve yet. Such a site has no finding while it starts or while its
+ * data is restored, but it is not back either.
+ */
+export function unprovenSites({ alerts, suspects }: Watch, view: ReadView): readonly string[] {
+  const isAwaited = (service: Service) =>
+    shouldServe(service) &&
+    !view.tasksByService(service.id).some((task) => task.desiredState === 'running' && isServing(task));
+  return [...alerts.flatMap(({ faults }) => faults), ...suspects]
+    .flatMap(({ witnesses }) => witnesses)
+    .filter((witness) => witness.startsWith(SITE_WITNESS))
+    .filter((witness) => view.byName('service', witness.slice(SITE_WITNESS.length)).some(isAwaited));
 }
 
 /** A site is muted, excused and grouped with its service. */
@@ -146,10 +168,11 @@ function isCausedBy(culprit: Culprit, finding: Finding, stack: string): boolean 
 }
 
 /** A rollout reports its own failure. A move or a restore stops the services of its data on purpose. */
-function busyServices({ view, copies, now }: Surroundings): (service: Service) => boolean {
+function busyServices({ view, copies, now }: Surroundings, deployMs: number): (service: Service) => boolean {
+  const limitMs = ({ kind }: Operation) => (kind === 'rollout' ? deployMs : EXCUSE_MS);
   const claims = new Set(
     [...view.all('operation')]
-      .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < EXCUSE_MS)
+      .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < limitMs(operation))
       .filter((operation) => operation.kind !== 'backup' && !SERVING_PHASES.includes(phaseOf(operation)))
       .flatMap((operation) => operation.claims),
   );

@@ -344,6 +344,24 @@ it('a broken release of a site is one critical message, whose log no role can re
   expect(JSON.stringify(await calls.getStatus(CONTEXT))).not.toContain('no login');
 });
 
+it('a site that was down is back when it serves, and not when it starts', async () => {
+  const { store, pass, got } = await scene('phone');
+  await breakSite(store, 'shop');
+  await pass(120);
+  const next = task({ id: 'next', nodeId: 'h2' });
+  await store.update((tx) => {
+    tx.remove('task', 't');
+    tx.create('task', next);
+  });
+  await pass(200);
+  expect(got('phone')).toEqual(['CRITICAL: port 8080 is down']);
+  await store.update((tx) =>
+    tx.update('task', { ...(tx.get('task', 'next') ?? next), status: { ...next.status, state: 'running' } }),
+  );
+  await pass(45);
+  expect(got('phone')).toEqual(['CRITICAL: port 8080 is down', 'Resolved: port 8080 is down']);
+});
+
 it('the role deploy mutes its previews for good, and nothing else', async () => {
   const { store, calls, pass, got } = await scene('phone');
   const grant = grantOf('ci', { role: 'deploy', stacks: ['shop-*', 'blog'] });

@@ -15,7 +15,7 @@ import { Courier, type CourierDependencies } from './courier.ts';
 import { type Decision, decide, type Look } from './decide.ts';
 import { type LastWordsDependencies, lastWordsOf } from './last_words.ts';
 import { hasChannels, putWatch, watchOf } from './records.ts';
-import { sightingsOf } from './sightings.ts';
+import { sightingsOf, unprovenSites } from './sightings.ts';
 
 const LOOK_MS = 5_000;
 /** Nodes need a moment to find a new leader and to report their volumes, ms. */
@@ -119,7 +119,7 @@ export class AlertWatcher implements Startable {
     const { store } = this.dependencies;
     return {
       sightings: sightingsOf(findings, { view: store.view, copies, now: store.now() }),
-      unexamined,
+      unexamined: new Set([...unexamined, ...unprovenSites(watchOf(store.view), store.view)]),
       isSettled: upTo >= this.settledAt,
     };
   }
