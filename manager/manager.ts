@@ -6,7 +6,6 @@ import { endsWithin, withTimeLimit } from '../shared/async/time_limit.ts';
 import type { Clock } from '../shared/clock.ts';
 import { SkeinError } from '../shared/errors.ts';
 import { newId, newRaftId } from '../shared/ids.ts';
-import { factsOf } from '../shared/identity/certificate.ts';
 import { loadIdentity, saveIdentity } from '../shared/identity/files.ts';
 import type { Identity } from '../shared/identity/identity.ts';
 import { Sealing } from '../shared/identity/sealing.ts';
@@ -17,7 +16,7 @@ import { raftMembershipMethods } from '../shared/wire/methods/raft_membership.ts
 import { createIngressNetwork } from './allocator/ingress_network.ts';
 import { readBackup, replaceManagers, seedRaft } from './data/backups/restore.ts';
 import { createCluster, firstManager, type NewCluster } from './ca/bootstrap.ts';
-import { certifyOneself } from './ca/own_certificate.ts';
+import { certifyOneself, needsOwnCertificate } from './ca/own_certificate.ts';
 import { type MemberFile, readMember, writeMember } from './raft/member_file.ts';
 import { requireFreeDisk } from './free_disk.ts';
 import { hostAndPort } from '../shared/rpc/host_and_port.ts';
@@ -156,7 +155,7 @@ export class Manager implements Startable {
   private async renewExpired(running: RunningManager): Promise<void> {
     const { clock, random, log } = this.dependencies;
     const held = running.identity.get();
-    if (factsOf(held).notAfter >= clock.now()) {
+    if (!needsOwnCertificate(held, clock.now())) {
       return;
     }
     // The newest entry may be the demotion of this node, so wait until all are applied. The daemon ends a manager

@@ -16,6 +16,7 @@ import type { AttemptId, BeginRequest, RestoreWish } from '../../shared/protocol
 import { readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/node_backups.ts';
+import { isBackupDue } from '../../shared/schedule/backup_time.ts';
 import { lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
 import { madeOf, type Moment } from './choose.ts';
@@ -228,7 +229,7 @@ export class Backups implements Startable {
       return false;
     }
     const { backups } = await node.backup().getSettings(contextOf(this.ending.signal));
-    return backups?.isPaused === false && backups.dueAt <= clock.now() && (await node.managerState()).leader;
+    return backups !== undefined && isBackupDue(backups, clock.now()) && (await node.managerState()).leader;
   }
 }
 

@@ -36,11 +36,13 @@ export class IdentityStore {
   }
 
   /**
-   * The identity to show to the managers. If the held one has expired, this node's manager may have saved a newer
+   * The identity to show to the managers. If the held one is not valid now, this node's manager may have saved a newer
    * one.
    */
   async valid(held: Identity): Promise<Identity> {
-    return factsOf(held).notAfter < this.clock.now() ? await this.load() : held;
+    const { notBefore, notAfter } = factsOf(held);
+    const now = this.clock.now();
+    return now < notBefore || now > notAfter ? await this.load() : held;
   }
 
   save(identity: Identity): Promise<void> {

@@ -93,7 +93,7 @@ export class AccessCalls implements AccessService {
   async judge(intent: Intent, { peer, signal }: CallContext): Promise<void> {
     const { raft, store } = this.dependencies;
     await raft.readBarrier(signal);
-    const warden = wardenOf(store.view, peer, store.now());
+    const warden = wardenOf(store.view, peer, store.timeOfDay());
     warden?.refuse(warden.intent(intent));
   }
 }

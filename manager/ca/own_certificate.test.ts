@@ -2,11 +2,13 @@ import { expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { parseCertificates, verifyCertificate } from '../../shared/identity/certificate.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
+import { createKey, createRequest } from '../../shared/identity/keys.ts';
 import { systemRandom } from '../../shared/random.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
 import type { WriteTransaction } from '../store/api.ts';
 import { createCluster, type NewCluster } from './bootstrap.ts';
-import { certifyOneself } from './own_certificate.ts';
+import { issueNodeCertificate } from './issue.ts';
+import { certifyOneself, needsOwnCertificate } from './own_certificate.ts';
 
 const DAY_MS = 24 * 60 * 60_000;
 /** The first certificate lives 90 days. */
@@ -43,6 +45,24 @@ it('a manager can renew its own certificate, and the new one is valid even if it
     expect(facts).toMatchObject({ nodeId: before.nodeId, role: 'manager' });
   }
   expect(after?.keyPem).not.toBe(before.keyPem);
+});
+
+it('a manager replaces a certificate that is not valid yet, unless its clock is before the root', async () => {
+  const real = { clock: systemClock, random: systemRandom };
+  const store = memoryStore();
+  const { cluster, node, identity } = await createCluster(real, { address: '10.0.0.1' });
+  await store.update((tx) => {
+    tx.create('cluster', cluster);
+    tx.create('node', node);
+  });
+  const csrPem = await createRequest(await createKey());
+  const request = { csrPem, nodeId: node.id, role: 'manager', now: LATER } as const;
+  const { chainPem } = await issueNodeCertificate(cluster, request, real);
+  const held = { ...identity, certificateChainPem: chainPem };
+  const now = Date.now();
+  expect([needsOwnCertificate(held, now), needsOwnCertificate(held, 0)]).toEqual([true, false]);
+  const own = (await certifyOneself(store.view, held, now, real)) ?? expect.fail();
+  expect([needsOwnCertificate(own, now), needsOwnCertificate(own, LATER)]).toEqual([false, false]);
 });
 
 it.each<[string, Parameters<typeof certified>[0]]>([

@@ -36,6 +36,18 @@ describe('the local CA', () => {
     await expect(api.renewCertificate({ ref: 'other.test' }, context)).rejects.toThrow('not found');
   });
 
+  it('replaces what it has signed while the clock was ahead, and its root stays valid', async () => {
+    const { api, context, clock, route, servedBy, pem, skip, until } = await scene();
+    clock.aheadMs = 700 * DAY;
+    await route();
+    await servedBy('local');
+    clock.aheadMs = 0;
+    await skip(31_000);
+    await until(() => readBundle(pem()).notBefore <= clock.now());
+    const root = new X509Certificate((await api.getLocalRoot(context)).certPem);
+    expect(Date.parse(root.validFrom)).toBeLessThan(clock.now());
+  });
+
   it('stores nothing until every manager is upgraded', async () => {
     const { api, context, store, stop, lead, clock, route, set, bought, servedBy, changeNode } =
       await scene();

@@ -12,7 +12,7 @@ import type { StoreChange } from '../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../store/loops/due_loop.ts';
 import { BroughtCertificates } from './brought.ts';
 import { namesCovering } from './bundle.ts';
-import { isOrdered, localSigningTime, removalTime } from './policy.ts';
+import { isOrdered, localSigningTime, needsLocalSigning, removalTime } from './policy.ts';
 import { changesSettings, settingsOf } from './served.ts';
 import { localRoot, signLocally } from './signing.ts';
 import { coveringWildcard, hostsConcerned, sharedCertificate } from './wildcards.ts';
@@ -38,6 +38,7 @@ export class CertificateKeeper implements Startable {
     this.dependencies = dependencies;
     this.brought = new BroughtCertificates(dependencies);
     this.loop = new DueLoop(dependencies, {
+      isByTimeOfDay: true,
       all: () => {
         this.brought.noteAll();
         return this.allHosts();
@@ -93,7 +94,7 @@ export class CertificateKeeper implements Startable {
     }
     // Once the issuers are stored, no earlier release becomes a manager.
     if (view.count('issuers') === 0 && !view.managers().every((node) => hasFeature(node, 'domains'))) {
-      return store.now() + UPGRADE_POLL_MS;
+      return store.timeOfDay() + UPGRADE_POLL_MS;
     }
     return this.provide(stored ?? { id: host, meta: NO_META, isRenewalAsked: false });
   }
@@ -125,12 +126,12 @@ export class CertificateKeeper implements Startable {
   private async provide(stored: Certificate): Promise<number | undefined> {
     const { store, random } = this.dependencies;
     const root = await this.common.run(() => localRoot(store, random));
-    const now = store.now();
+    const now = store.timeOfDay();
     const hasCa = isOrdered(stored.id, settingsOf(store.view));
     const covering = this.brought.covering(stored.id);
     // Clients would not trust the local CA either, and an expired certificate shows what is wrong.
     const brought = covering.find(({ notAfter }) => notAfter > now) ?? (hasCa ? undefined : covering[0]);
-    const isDue = now >= localSigningTime(stored.issued) || (stored.isRenewalAsked && !hasCa);
+    const isDue = needsLocalSigning(stored.issued, now) || (stored.isRenewalAsked && !hasCa);
     const wildcard = coveringWildcard(store.view, stored.id);
     const shared =
       wildcard === undefined ? undefined : sharedCertificate(store.view.get('certificate', wildcard), now);
@@ -153,9 +154,10 @@ export class CertificateKeeper implements Startable {
 
   private async retire(stored: Certificate): Promise<number | undefined> {
     const { store } = this.dependencies;
-    const { id, issued, unusedSince = store.now() } = stored;
+    const { id, issued } = stored;
+    const unusedSince = Math.min(stored.unusedSince ?? Infinity, store.timeOfDay());
     const removeAt = removalTime(issued, unusedSince);
-    if (store.now() < removeAt) {
+    if (store.timeOfDay() < removeAt) {
       await this.change(stored, { unusedSince, brought: undefined });
       return removeAt;
     }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { AcmeAccount, AcmeFailure, IssuedCertificate } from '../../shared/model/certificate.ts';
 import { NO_META } from '../../test/support/objects.ts';
 import { OrderError, type Setback } from './errors.ts';
-import { afterOrder, attemptTime, nextFailure } from './policy.ts';
+import { afterOrder, attemptTime, nextFailure, retryTime } from './policy.ts';
 
 const HOUR = 3_600_000;
 const SETTINGS = { email: '', directory: 'https://acme-v02.api.letsencrypt.org/directory', rootPem: '' };
@@ -39,6 +39,12 @@ it("new names share the account's allowance, and renewals pass them", () => {
   const issuers = { id: '', meta: NO_META, localRoot: { certPem: '', keyPem: '' }, account };
   const fresh = { id: 'example.com', meta: NO_META, isRenewalAsked: false };
   expect(account.restedAt).toBe(now + 250 * 36_000);
-  expect(attemptTime(fresh, issuers, SETTINGS)).toBe(now + 36_000);
-  expect(attemptTime({ ...fresh, issued: ONE_DAY }, issuers, SETTINGS)).toBe(16 * HOUR);
+  expect(attemptTime(fresh, issuers, SETTINGS, now)).toBe(now + 36_000);
+  expect(attemptTime({ ...fresh, issued: ONE_DAY }, issuers, SETTINGS, now)).toBe(16 * HOUR);
+});
+
+it('a wait that began while the clock was ahead is over after its repair', () => {
+  const failure = nextFailure({}, new Error('no answer'), SETTINGS, 8 * HOUR);
+  expect(retryTime(failure, SETTINGS, 8 * HOUR - 60_000)).toBe(failure.retryAt);
+  expect(retryTime(failure, SETTINGS, 0)).toBe(0);
 });

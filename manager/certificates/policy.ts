@@ -34,6 +34,8 @@ const KEPT_UNUSED = { leastMs: 7 * DAY_MS, mostMs: 90 * DAY_MS };
 const MAX_REASON_LENGTH = 1_000;
 /** Whatever the CA advises, so much of a certificate's life is left for retries. */
 const RESERVED_PART_OF_LIFE = 1 / 12;
+/** A clock that goes back by less than this ends no wait. */
+const CLOCK_STEP_MS = 5 * 60_000;
 /** The resolvers of Let's Encrypt remember a record so long. */
 const RECORD_CACHE_MS = 60_000;
 
@@ -89,6 +91,12 @@ export function localSigningTime(issued: IssuedCertificate | undefined): number 
   return issued?.directory === '' ? renewalTime(issued) : (issued?.notAfter ?? 0);
 }
 
+/** A clock that was ahead has signed one that is not valid yet. Another CA has its own clock, and this one may be behind. */
+export function needsLocalSigning(issued: IssuedCertificate | undefined, now: number): boolean {
+  const isSignedAhead = issued?.directory === '' && now < issued.notBefore;
+  return isSignedAhead || now >= localSigningTime(issued);
+}
+
 export function removalTime(issued: IssuedCertificate | undefined, unusedSince: number): number {
   const usefulMs = issued?.directory ? issued.notAfter - unusedSince : 0;
   return unusedSince + Math.min(Math.max(usefulMs, KEPT_UNUSED.leastMs), KEPT_UNUSED.mostMs);
@@ -99,6 +107,7 @@ export function attemptTime(
   certificate: Certificate,
   issuers: Issuers,
   settings: AcmeSettings,
+  now: number,
 ): number | undefined {
   const { id, brought, issued, order, unusedSince, isRenewalAsked } = certificate;
   if (brought !== undefined || unusedSince !== undefined || !isOrdered(id, settings)) {
@@ -110,9 +119,9 @@ export function attemptTime(
     account !== undefined && order?.thumbprint !== account.thumbprint && usesAllowance(certificate, settings);
   return Math.max(
     isSettled ? renewalTime(issued) : 0,
-    isLimited ? allowanceTime(account) : 0,
-    standing(certificate.failure, settings)?.retryAt ?? 0,
-    standing(issuers.failure, settings)?.retryAt ?? 0,
+    isLimited ? allowanceTime(account, now) : 0,
+    retryTime(certificate.failure, settings, now),
+    retryTime(issuers.failure, settings, now),
   );
 }
 
@@ -123,13 +132,33 @@ export function usesAllowance({ issued }: Certificate, { directory }: AcmeSettin
 
 /** The account with one more order counted. Undefined if it has to wait. */
 export function afterOrder(account: AcmeAccount, now: number): AcmeAccount | undefined {
-  return allowanceTime(account) > now
+  return allowanceTime(account, now) > now
     ? undefined
-    : { ...account, restedAt: Math.max(account.restedAt, now) + ALLOWANCE.refillMs };
+    : { ...account, restedAt: Math.max(restedTime(account, now), now) + ALLOWANCE.refillMs };
 }
 
-function allowanceTime({ restedAt }: AcmeAccount): number {
-  return restedAt - (ALLOWANCE.orders - 1) * ALLOWANCE.refillMs;
+function allowanceTime(account: AcmeAccount, now: number): number {
+  return restedTime(account, now) - (ALLOWANCE.orders - 1) * ALLOWANCE.refillMs;
+}
+
+function restedTime({ restedAt }: AcmeAccount, now: number): number {
+  return unlessOfWrongClock(restedAt, now + ALLOWANCE.orders * ALLOWANCE.refillMs);
+}
+
+/** When the wait after a failure ends. 0 if there is none. */
+export function retryTime(stored: AcmeFailure | undefined, settings: AcmeSettings, now: number): number {
+  const failure = standing(stored, settings);
+  if (failure === undefined) {
+    return 0;
+  }
+  const ownMs = Math.max(...Object.values(BACK_OFF).map(({ firstMs }) => firstMs)) * 2 ** failure.count;
+  const longestMs = failure.isImposed ? MAX_IMPOSED_MS : Math.min(ownMs, LONGEST_WAIT.mostMs);
+  return unlessOfWrongClock(failure.retryAt, now + longestMs);
+}
+
+/** A wait that ends later than any wait can was begun while a clock was ahead. It is over. */
+export function unlessOfWrongClock(endsAt: number, latestEnd: number): number {
+  return endsAt > latestEnd + CLOCK_STEP_MS ? 0 : endsAt;
 }
 
 export function nextFailure(

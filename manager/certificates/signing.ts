@@ -26,12 +26,14 @@ import type { Store } from '../store/api.ts';
 
 const LIFE_MS = 90 * 24 * 3_600_000;
 const LOCAL_CA = 'skein local CA';
+/** People install the root in their browsers, so it must stay valid if the clock that made it was ahead. */
+const ROOT_BEGIN = Date.UTC(2020, 0, 1);
 /** The limit of X.509. */
 const MAX_COMMON_NAME = 64;
 
 /** Makes the root when it is first needed. Every manager must know its table. */
 export async function localRoot(
-  store: Pick<Store, 'view' | 'now' | 'update'>,
+  store: Pick<Store, 'view' | 'timeOfDay' | 'update'>,
   random: Random,
 ): Promise<RootPair> {
   const known = store.view.get('issuers', ISSUERS_ID);
@@ -39,7 +41,12 @@ export async function localRoot(
     return known.localRoot;
   }
   // A browser may trust the roots of several clusters, and finds them by name.
-  const made = await createRoot(store.now(), random, `${LOCAL_CA} ${newSerial(random).slice(-8)}`);
+  const made = await createRoot(
+    store.timeOfDay(),
+    random,
+    `${LOCAL_CA} ${newSerial(random).slice(-8)}`,
+    ROOT_BEGIN,
+  );
   return store.update((tx) => {
     const other = tx.get('issuers', ISSUERS_ID);
     if (other === undefined) {

@@ -94,7 +94,7 @@ export class CallRunner {
 
   /** For what a call does besides writing, such as a dry run. Undefined for a caller with all rights. */
   wardenOf({ peer }: CallContext, view: ReadView): Warden | undefined {
-    return wardenOf(view, peer, this.store.now());
+    return wardenOf(view, peer, this.store.timeOfDay());
   }
 
   /** Runs a transaction; rejects with `deadline` when it is not committed in time, or when the caller left. */

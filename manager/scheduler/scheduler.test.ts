@@ -47,6 +47,7 @@ function setUpWith(change: (store: Store) => Promise<unknown>) {
     view: inner.view,
     scan: (table, range) => inner.scan(table, range),
     now: () => inner.now(),
+    timeOfDay: () => inner.timeOfDay(),
     watch: (listener) => inner.watch(listener),
     update: (write) => {
       if (isFirst) {
@@ -136,6 +137,7 @@ it('frees what it had planned when a commit fails, and tries again', async () =>
     view: inner.view,
     scan: (table, range) => inner.scan(table, range),
     now: () => inner.now(),
+    timeOfDay: () => inner.timeOfDay(),
     watch: (listener) => inner.watch(listener),
     update: (write) => {
       failures -= 1;

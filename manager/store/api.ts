@@ -67,6 +67,8 @@ export interface ReadView {
 export interface WriteTransaction extends ReadView {
   /** The time that the leader gives this transaction, epoch ms. Never before the time of a committed one. */
   readonly now: number;
+  /** As `Store.timeOfDay`. */
+  readonly timeOfDay: number;
   create<T extends TableName>(table: T, object: Tables[T]): void;
   update<T extends TableName>(table: T, object: Tables[T]): void;
   remove(table: TableName, id: Id): void;
@@ -113,8 +115,11 @@ export interface Store {
   scan<T extends TableName>(table: T, range: Range): Iterable<Tables[T]>;
   /**
    * The `now` of a transaction that begins now. Compare stored times with this, not with the clock of this host.
+   * It orders events and measures waits. After a wrong clock it may be years ahead, so it is no date.
    */
   now(): number;
+  /** This manager's clock, whole epoch ms. It may go back. For schedules, certificates and dates that people are given. */
+  timeOfDay(): number;
   /**
    * Runs the function on the newest state and commits its writes together. Resolves with its result when the writes
    * are committed and applied. If the function throws, nothing changes and the call rejects.

@@ -73,6 +73,10 @@ export class ReplicatedStore implements Store, StateMachine {
     return this.time.now();
   }
 
+  timeOfDay(): number {
+    return this.time.timeOfDay();
+  }
+
   update<R>(write: (tx: WriteTransaction) => R): Promise<R> {
     return this.transactions.count(this.commits.submit(write));
   }

@@ -1,5 +1,5 @@
 // The time that transactions get. It is never earlier than a stored time, even if former leaders had wrong clocks.
-// So a later object always has a later time, and every wait ends.
+// So a later object always has a later time, and every wait ends. It is not the time of day.
 import type { Clock } from '../../shared/clock.ts';
 
 /**
@@ -19,6 +19,10 @@ export class StoreTime {
   constructor(clock: Clock, latestStored: () => number) {
     this.clock = clock;
     this.latestStored = latestStored;
+  }
+
+  timeOfDay(): number {
+    return Math.floor(this.clock.now());
   }
 
   /** Whole epoch ms. Never less than before, or than any stored time. */

@@ -34,7 +34,8 @@ export function checkSsh(found: SshProblem | undefined): readonly Omit<Finding, 
 export function* checkGrants(grants: readonly Grant[], now: number): Generator<Finding> {
   for (const { meta, spec } of grants) {
     const { name, endsAt } = spec;
-    const lifeMs = endsAt - meta.createdAt;
+    // The store's time, which dates the grant, may be ahead of its end.
+    const lifeMs = endsAt > meta.createdAt ? endsAt - meta.createdAt : Infinity;
     if (endsAt === 0 || endsAt - now > Math.min(NOTICE_MS, lifeMs * NOTICE_PART_OF_LIFE)) {
       continue;
     }

@@ -64,6 +64,20 @@ it.each([
   expect(brief(checkClocks(nodes))).toBe(expected);
 });
 
+it.each([[[0, DAY_MS]], [[-DAY_MS, 0]], [[0, 0, DAY_MS, DAY_MS]], [[0, DAY_MS, 2 * DAY_MS]]])(
+  'clocks %j have no majority, so no node is blamed',
+  (times) => {
+    const nodes = times.map((at, index) => ({
+      name: `n${index}`,
+      askedAt: 0,
+      answeredAt: 0,
+      facts: { ...WELL, beganAt: at, endedAt: at },
+    }));
+    const both = new RegExp(`of n${times.length - 1} is .* ahead of that of n0. skein cannot tell`);
+    expect(checkClocks(nodes)).toMatchObject([{ node: '', problem: expect.stringMatching(both) }]);
+  },
+);
+
 it('a closed tunnel is blamed on the node that all others miss', () => {
   const missing = (name: string, ...others: string[]) => ({
     name,

@@ -30,6 +30,7 @@ import type { Release } from '../model/stack.ts';
 import { checkFailedUpdates, checkStacks, stacksToRollBack } from './stack_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../api/backups.ts';
+import { checkDates, inStoreTime } from './clock_checks.ts';
 import { checkBackups } from './backup_checks.ts';
 
 /** A node that is down cannot renew its certificate. Notice before it expires, ms. */
@@ -38,6 +39,8 @@ const ABSENT_NOTICE_MS = 14 * DAY_MS;
 const TWINS_CALM_MS = 60_000;
 
 export interface ClusterState {
+  /** The leader's clock, for certificates, backups, grants and channels. Absent: it equals the store's time. */
+  readonly timeOfDay?: number;
   readonly nodes: readonly Node[];
   /** The node whose skeind has asked for the report. */
   readonly answeringNodeId?: string | undefined;
@@ -63,20 +66,22 @@ export function nameOf({ id, description }: Node): string {
   return description?.hostname || id;
 }
 
+/** @param now the store's time */
 export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
-  const { nodes, domains = NO_DOMAINS, releases = [] } = cluster;
-  const judged = judgeServices(cluster.services, cluster.tasks, nodes, now, cluster.copies);
+  const { nodes, domains = NO_DOMAINS, releases = [], timeOfDay = now } = cluster;
+  const { services, tasks } = inStoreTime(cluster, { now, timeOfDay });
+  const judged = judgeServices(services, tasks, nodes, now, cluster.copies);
   const sites = checkSites({ judged, domains, nodes, stacksToRollBack: stacksToRollBack(releases), now });
   return [
     ...sites,
     ...checkManagers(cluster),
-    ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, now)),
+    ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, timeOfDay)),
     ...cluster.nodes.flatMap((node) => checkTwins(node, now)),
     ...checkData(cluster.copies ?? []),
     ...checkPlugins(cluster.nodes, cluster.tasks),
     ...checkSharing(cluster.copies ?? []),
     ...checkMirrors(cluster.mirrors ?? [], cluster.copies ?? []),
-    ...checkBackups(cluster.backups ?? { Data: [] }, now),
+    ...checkBackups(cluster.backups ?? { Data: [] }, timeOfDay),
     ...checkDomains(domains, sites),
     ...checkMemory(cluster),
     ...checkLoneImages(cluster.loneImages ?? []),
@@ -84,8 +89,9 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...cluster.services.flatMap(checkTraefik),
     ...checkStacks(releases),
     ...checkFailedUpdates(cluster.services, releases),
-    ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, now)),
-    ...checkGrants(cluster.grants ?? [], now),
+    ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, timeOfDay)),
+    ...checkGrants(cluster.grants ?? [], timeOfDay),
+    ...checkDates(now - timeOfDay),
   ];
 }
 

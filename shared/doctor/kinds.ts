@@ -12,6 +12,8 @@ export const KINDS = {
   'disk-short': 'is short of disk space',
   'memory-short': 'is short of memory',
   'clock-wrong': 'has a wrong clock',
+  'clocks-differ': 'has clocks that differ',
+  'dates-ahead': 'has records that are dated ahead',
   'kernel-lacks': 'lacks a part of the kernel',
   'settings-unused': 'has settings that skeind does not use',
   'certificate-ends': 'has trouble with a certificate',

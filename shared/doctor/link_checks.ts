@@ -1,5 +1,6 @@
 // Judges what lies between nodes: closed ports, and clocks that differ. Pure.
 import { isIP } from 'node:net';
+import { assert } from '../errors.ts';
 import { namesText } from '../formats/amount_text.ts';
 import type { NodeFacts, SilentPeer } from './facts.ts';
 import { type Finding, SET_CLOCK, spanText } from './finding.ts';
@@ -22,22 +23,52 @@ function provenSkew({ facts, askedAt, answeredAt }: Examined): number {
   return Math.max(0, facts.endedAt - answeredAt) + Math.min(0, facts.beganAt - askedAt);
 }
 
-/** Compares with the median, because the wrong clock may be that of the node that asks. */
+/** Most nodes agree with the median, if most agree at all. The wrong clock may be that of the node that asks. */
 export function checkClocks(nodes: readonly Examined[]): readonly Finding[] {
   const skews = nodes.map(provenSkew).sort((a, b) => a - b);
-  const [lower = 0, upper = 0] = [
-    skews[Math.floor((skews.length - 1) / 2)],
-    skews[Math.floor(skews.length / 2)],
-  ];
+  const lower = skews[Math.floor((skews.length - 1) / 2)] ?? 0;
+  const upper = skews[Math.floor(skews.length / 2)] ?? 0;
   const usual = Math.abs(lower) < Math.abs(upper) ? lower : upper;
-  return nodes.flatMap((node): readonly Finding[] => {
-    const skew = provenSkew({ ...node, askedAt: node.askedAt + usual, answeredAt: node.answeredAt + usual });
-    const severity = Math.abs(skew) < SKEW_MS.critical ? 'warning' : 'critical';
-    const problem = `The clock is ${spanText(skew)} ${skew > 0 ? 'ahead of' : 'behind'} the other nodes.`;
-    return Math.abs(skew) < SKEW_MS.warning
-      ? []
-      : [{ kind: 'clock-wrong', severity, check: 'clocks', node: node.name, problem, command: SET_CLOCK }];
-  });
+  const odd = nodes
+    .map((node) => ({
+      name: node.name,
+      skew: provenSkew({ ...node, askedAt: node.askedAt + usual, answeredAt: node.answeredAt + usual }),
+    }))
+    .filter(({ skew }) => Math.abs(skew) >= SKEW_MS.warning);
+  const mostAgree = 2 * odd.length < nodes.length;
+  if (odd.length > 0 && !mostAgree) {
+    return [withoutMajority(nodes)];
+  }
+  return odd.map(({ name, skew }) => ({
+    kind: 'clock-wrong',
+    severity: severityOfSkew(skew),
+    check: 'clocks',
+    node: name,
+    problem: `The clock is ${spanText(skew)} ${skew > 0 ? 'ahead of' : 'behind'} the other nodes.`,
+    command: SET_CLOCK,
+  }));
+}
+
+/** Of two nodes, either may have the wrong time. */
+function withoutMajority(nodes: readonly Examined[]): Finding {
+  const sorted = nodes.toSorted((a, b) => provenSkew(a) - provenSkew(b));
+  const first = sorted[0];
+  const last = sorted.at(-1);
+  assert(first !== undefined && last !== undefined, 'clocks differ without a node');
+  const skew = provenSkew(last) - provenSkew(first);
+  return {
+    kind: 'clocks-differ',
+    severity: severityOfSkew(skew),
+    check: 'clocks',
+    node: '',
+    witnesses: [first.name, last.name],
+    problem: `The clock of ${last.name} is ${spanText(skew)} ahead of that of ${first.name}. skein cannot tell which is wrong, because no majority of the nodes agrees. Run this on each node.`,
+    command: SET_CLOCK,
+  };
+}
+
+function severityOfSkew(skew: number): Finding['severity'] {
+  return Math.abs(skew) < SKEW_MS.critical ? 'warning' : 'critical';
 }
 
 interface Silence {

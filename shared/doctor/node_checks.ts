@@ -136,7 +136,7 @@ function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts
 
 function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: number): readonly Local[] {
   if (kind === 'node' && now < notBefore) {
-    const problem = `The clock is at least ${spanText(notBefore - now)} behind, so the node's certificate is not valid yet.`;
+    const problem = `The clock is at least ${spanText(notBefore - now)} behind, so the node's certificate is not valid yet. If the clock is right, one that was ahead has signed it: restart skeind on a manager, and let a worker leave and join again.`;
     return [{ kind: 'clock-wrong', severity: 'critical', check: 'clocks', problem, command: SET_CLOCK }];
   }
   const left = notAfter - now;

@@ -41,13 +41,18 @@ export interface RootPair {
 }
 
 /** A new self-signed root of 20 years. */
-export async function createRoot(now: number, random: Random, name = ROOT_NAME): Promise<RootPair> {
+export async function createRoot(
+  now: number,
+  random: Random,
+  name = ROOT_NAME,
+  validFrom = now,
+): Promise<RootPair> {
   const keyPem = await createKey();
   const keys = await importKey(keyPem);
   const certificate = await X509CertificateGenerator.createSelfSigned({
     serialNumber: newSerial(random),
     name: [{ CN: [name] }],
-    notBefore: new Date(now - BACKDATE_MS),
+    notBefore: new Date(Math.min(now, validFrom) - BACKDATE_MS),
     notAfter: new Date(now + ROOT_LIFE_MS),
     keys,
     signingAlgorithm: SIGNATURE_ALGORITHM,

@@ -25,3 +25,10 @@ export interface Annotations {
   readonly name: string;
   readonly labels: Labels;
 }
+
+/** A moment by both measures. They are equal unless a manager's clock was ahead: see docs/design/store.md. */
+export interface Instant {
+  /** The store's time, which never goes back. */
+  readonly now: number;
+  readonly timeOfDay: number;
+}

@@ -15,6 +15,8 @@ const MAX_EXPRESSION_LENGTH = 256;
 /** Every run writes to the store several times. */
 const MIN_PERIOD_MS = 1_000;
 const MAX_PERIOD_MS = 366 * 86_400_000;
+/** How far a clock may go back while a schedule keeps its next time: one period, within these bounds. cron has the upper one. */
+const STEP_BACK = { leastMs: 5 * 60_000, mostMs: 3 * 3_600_000 };
 /** Expressions have no year, so one that ever matches also matches after this time. */
 const ANY_TIME = Date.UTC(2024, 0, 1);
 
@@ -40,6 +42,23 @@ export function nextTime(times: Times, after: number, anchor: number): number {
     throw new Error('no such day ever comes');
   }
   return next.getTime();
+}
+
+/**
+ * Whether a clock that was far ahead has made this stored next time. After a small step back it stands, because the
+ * time before it would run twice.
+ */
+export function isTooFarAhead(times: Times, nextAt: number, now: number): boolean {
+  if (nextAt - now <= STEP_BACK.leastMs) {
+    return false;
+  }
+  const after = (time: number) => nextTime(times, time, time);
+  const first = after(now);
+  if (nextAt <= first) {
+    return false;
+  }
+  const stepMs = Math.min(Math.max(after(first) - first, STEP_BACK.leastMs), STEP_BACK.mostMs);
+  return nextAt > after(now + stepMs);
 }
 
 /** Why the times cannot be used; undefined when they can. */

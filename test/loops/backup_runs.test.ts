@@ -107,7 +107,7 @@ function runOn(raftId: number): Run {
     clock,
     random: systemRandom,
     volumes: loops.volumes,
-    store: { view: store.view, now: () => store.now(), update },
+    store: { view: store.view, timeOfDay: () => store.timeOfDay(), update },
     raft: { readBarrier: async () => undefined, status: () => ({ raftId, leaderId }) },
     images: {
       get isComplete() {

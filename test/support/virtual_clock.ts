@@ -15,6 +15,8 @@ const SETTLE_TURNS = 4;
 export class VirtualClock implements Clock {
   readonly slices: SliceQueue = new SliceQueue(this);
   sliceMs: number | undefined;
+  /** A test sets it to make the time of day wrong. Timers do not notice. */
+  aheadMs = 0;
   private time: number;
   private order = 0;
   private pending: Pending[] = [];
@@ -25,7 +27,7 @@ export class VirtualClock implements Clock {
   }
 
   now(): number {
-    return this.time;
+    return this.time + this.aheadMs;
   }
 
   monotonic(): number {

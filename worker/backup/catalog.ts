@@ -151,7 +151,7 @@ export function backupTags(
 /** Newest first. */
 export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
   const parts = new Map(snapshots.flatMap(readPart).map((part) => [part.key, part]));
-  return snapshots
+  const backups = snapshots
     .filter(({ tags }) => tags.includes('skein-cluster'))
     .map((snapshot): Backup => {
       const keys = valuesOf(snapshot, 'holds');
@@ -168,8 +168,22 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
         ...(seriesAt > 0 && { seriesAt }),
         ...(continues.length > 0 && { continues }),
       };
+    });
+  return newestFirst(backups);
+}
+
+/** A clock that was ahead has dated a backup after the ones that followed it. The numbers of a series have the true order. */
+function newestFirst(backups: readonly Backup[]): readonly Backup[] {
+  const earliestOfSeries = new Map<string, number>();
+  return backups
+    .toSorted((a, b) => b.number - a.number || b.time - a.time)
+    .map((backup) => {
+      const madeBy = Math.min(backup.time, earliestOfSeries.get(backup.series) ?? Infinity);
+      earliestOfSeries.set(backup.series, madeBy);
+      return { backup, madeBy };
     })
-    .sort((a, b) => b.time - a.time);
+    .sort((a, b) => b.madeBy - a.madeBy)
+    .map(({ backup }) => backup);
 }
 
 export function seriesOf(snapshot: Snapshot): string {

@@ -66,7 +66,7 @@ it('only a complete backup pushes out another, and only of its own series', () =
         good.push(...(isComplete ? [`s${index + 1}`] : []));
       }
       const kept = readBackups(snapshots).filter(({ series, isComplete }) => series === 's' && isComplete);
-      expect(kept.map(({ snapshotId }) => snapshotId)).toEqual(good.slice(-keep));
+      expect(kept.map(({ snapshotId }) => snapshotId)).toEqual(good.slice(-keep).toReversed());
       expect(snapshots).toEqual(expect.arrayContaining(foreign));
     }),
     { seed: 1 },
@@ -75,7 +75,7 @@ it('only a complete backup pushes out another, and only of its own series', () =
 
 it('a backup whose part is not in the repository is incomplete', () => {
   const snapshots = [...backup(1), ...backup(2)].filter(({ id }) => id !== 'part s2');
-  expect(readBackups(snapshots).map(({ isComplete }) => isComplete)).toEqual([true, false]);
+  expect(readBackups(snapshots).map(({ isComplete }) => isComplete)).toEqual([false, true]);
   expect(expired(snapshots, { series: 's', keep: 1 })).toEqual([]);
 });
 
@@ -116,7 +116,7 @@ it.each([
 it('a forgotten backup leaves the parts that another one holds', () => {
   const tags = backupTags({ clusterId: 'c', series: 's', number: 2, time: 0, isComplete: true }, ['s1']);
   const all = readBackups([...backup(1), { id: 's2', tags }]);
-  expect(heldOnlyBy(all, all.slice(0, 1))).toEqual(['s1']);
+  expect(heldOnlyBy(all, all.slice(1))).toEqual(['s1']);
   expect(heldOnlyBy(all, all).toSorted()).toEqual(['part s1', 's1', 's2']);
 });
 
@@ -163,4 +163,13 @@ it('a move does not continue a backup with a higher counter, also after the stor
   const after = (count: number) => [{ name: 'a', mark: 'old', count }];
   expect([9, 5].map((count) => continuedBy(after(count), [old]))).toEqual([['old a'], []]);
   expect(continuedBy(after(0), [backupOf(2, 'new', 1), old])).toEqual([]);
+});
+
+it('a backup that is dated ahead is not the newest, and pushes out no real one', () => {
+  const [day, future] = [86_400_000, 900 * 86_400_000];
+  const snapshots = [1 * day, 2 * day, future, 3 * day].flatMap((time, at) => backup(at + 1, { time }));
+  expect(readBackups(snapshots).map(({ number }) => number)).toEqual([4, 3, 2, 1]);
+  const periods = { ...NO_PERIODS, daily: 2 };
+  const gone = expired(snapshots, { series: 's', keep: 1, periods });
+  expect(gone.filter((id) => /^s\d/.test(id))).toEqual(['s1']);
 });

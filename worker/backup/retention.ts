@@ -40,9 +40,12 @@ export function expired(
   }
   const complete = backups.filter(({ isComplete }) => isComplete);
   const oldest = complete[keep - 1]?.number ?? 0;
+  // Either these or the newest one have the date of a wrong clock. So the periods are also counted without them.
+  const isDatedAhead = ({ time }: Backup) => time > (complete[0]?.time ?? 0);
+  const counted = [complete, complete.filter((backup) => !isDatedAhead(backup))];
   const kept = new Set([
     ...backups.filter(({ number }) => number >= oldest),
-    ...(periods === undefined ? [] : lastOfPeriods(complete, periods)),
+    ...(periods === undefined ? [] : counted.flatMap((some) => lastOfPeriods(some, periods))),
   ]);
   const spared = [...lastOfEnded(backups), ...aheadOfHomes(backups)];
   const needed = snapshotsOf([...kept, ...spared.map(({ backup }) => backup)]);

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Certificate, IssuedCertificate } from '../../../shared/model/certificate.ts';
 import { OrderError } from '../errors.ts';
-import { advisedTime } from '../policy.ts';
+import { unlessOfWrongClock, advisedTime } from '../policy.ts';
 import { managersKnowChallenges } from '../served.ts';
 import type { AcmeDependencies, AcmeSession } from './session.ts';
 
@@ -24,23 +24,22 @@ export class Adviser {
   constructor(dependencies: AcmeDependencies, session: AcmeSession) {
     this.dependencies = dependencies;
     this.session = session;
-    this.begunAt = dependencies.store.now();
+    this.begunAt = dependencies.store.timeOfDay();
   }
 
   /** Undefined: never. */
   dueAt({ id, issued }: Certificate): number | undefined {
-    if (
-      issued?.directory !== this.session.settings.directory ||
-      issued.notAfter <= this.dependencies.store.now()
-    ) {
+    const now = this.dependencies.store.timeOfDay();
+    if (issued?.directory !== this.session.settings.directory || issued.notAfter <= now) {
       return undefined;
     }
-    return this.askAt.get(id) ?? this.begunAt + firstWaitMs(issued, SETTLING_MS);
+    const askAt = this.askAt.get(id) ?? this.begunAt + firstWaitMs(issued, SETTLING_MS);
+    return unlessOfWrongClock(askAt, now + GAP.mostMs);
   }
 
   /** The wait keeps a CA that always says "now" from causing orders without a pause. */
   noteIssued(host: string, issued: IssuedCertificate): void {
-    this.askAt.set(host, this.dependencies.store.now() + firstWaitMs(issued, GAP.leastMs));
+    this.askAt.set(host, this.dependencies.store.timeOfDay() + firstWaitMs(issued, GAP.leastMs));
   }
 
   forget(host: string): void {
@@ -60,7 +59,7 @@ export class Adviser {
       waitMs = error instanceof OrderError ? error.retryAfterMs : 0;
       log.info({ host, error: errorMessage(error) }, 'the CA gives no advice on a renewal');
     }
-    this.askAt.set(host, store.now() + Math.min(Math.max(waitMs, GAP.leastMs), GAP.mostMs));
+    this.askAt.set(host, store.timeOfDay() + Math.min(Math.max(waitMs, GAP.leastMs), GAP.mostMs));
   }
 
   /** @returns the wait that the CA names, or 0 */

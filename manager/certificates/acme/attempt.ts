@@ -62,7 +62,7 @@ export class Attempt {
       }
     } catch (error) {
       const { order } = store.view.get('certificate', stored.id) ?? stored;
-      const failure = nextFailure({ ...stored, order }, error, session.settings, store.now());
+      const failure = nextFailure({ ...stored, order }, error, session.settings, store.timeOfDay());
       const isOver = error instanceof OrderError && error.setback === 'refused';
       await session.changeCertificate(stored.id, { failure, ...(isOver && { order: undefined }) });
       await session.forgetIfClosed(account, error);
@@ -91,7 +91,7 @@ export class Attempt {
 
   private takeAllowance(): Promise<boolean> {
     return this.session.changeIssuers((issuers) => {
-      const account = issuers.account && afterOrder(issuers.account, this.dependencies.store.now());
+      const account = issuers.account && afterOrder(issuers.account, this.dependencies.store.timeOfDay());
       return account && { account };
     });
   }
@@ -182,9 +182,9 @@ export class Attempt {
       "the CA's new certificate is due for renewal already: check the clocks",
     );
     const failure =
-      renewalTime(issued) > store.now()
+      renewalTime(issued) > store.timeOfDay()
         ? undefined
-        : nextFailure(stored, tooOld, session.settings, store.now());
+        : nextFailure(stored, tooOld, session.settings, store.timeOfDay());
     await session.changeCertificate(stored.id, { issued, failure, order: undefined, isRenewalAsked: false });
     log.info({ host: stored.id, issuer: issued.issuer }, 'a certificate was issued');
   }

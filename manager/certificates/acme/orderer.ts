@@ -37,6 +37,7 @@ export class Orderer implements Startable {
     this.dependencies = dependencies;
     this.records = new ChallengeRecords(dependencies);
     this.loop = new DueLoop(dependencies, {
+      isByTimeOfDay: true,
       all: () => this.beginSession(),
       affectedBy: (change) => this.affectedBy(change),
       handle: async (host) => this.handle(host),
@@ -83,7 +84,7 @@ export class Orderer implements Startable {
       return undefined;
     }
     const dueAt = this.dueAt(host);
-    if (dueAt > store.now()) {
+    if (dueAt > store.timeOfDay()) {
       return Number.isFinite(dueAt) ? dueAt : undefined;
     }
     this.waiting.add(host);
@@ -99,16 +100,17 @@ export class Orderer implements Startable {
   /** Infinity: never. */
   private timesOf(host: string): { readonly orderAt: number; readonly adviceAt: number } {
     const { view } = this.dependencies.store;
+    const now = this.dependencies.store.timeOfDay();
     const certificate = view.get('certificate', host);
     const issuers = view.get('issuers', ISSUERS_ID);
     const orderAt =
-      certificate && issuers && this.session && attemptTime(certificate, issuers, this.session.settings);
+      certificate && issuers && this.session && attemptTime(certificate, issuers, this.session.settings, now);
     if (certificate === undefined || orderAt === undefined) {
       this.adviser?.forget(host);
       return { orderAt: Infinity, adviceAt: Infinity };
     }
     if (coveringWildcard(view, host) !== undefined) {
-      return { orderAt: this.dependencies.store.now() + COVERED_LOOK_MS, adviceAt: Infinity };
+      return { orderAt: now + COVERED_LOOK_MS, adviceAt: Infinity };
     }
     return { orderAt, adviceAt: this.adviser?.dueAt(certificate) ?? Infinity };
   }
@@ -119,7 +121,7 @@ export class Orderer implements Startable {
         return;
       }
       this.waiting.delete(host);
-      if (!this.running.has(host) && this.dueAt(host) <= this.dependencies.store.now()) {
+      if (!this.running.has(host) && this.dueAt(host) <= this.dependencies.store.timeOfDay()) {
         void this.pending.add(this.work(host));
       } else {
         this.loop.ask(host);
@@ -152,13 +154,13 @@ export class Orderer implements Startable {
       return;
     }
     const { orderAt, adviceAt } = this.timesOf(host);
-    if (orderAt <= store.now()) {
+    if (orderAt <= store.timeOfDay()) {
       await new Attempt(this.dependencies, session, this.records, certificate).run();
       const issued = store.view.get('certificate', host)?.issued;
       if (issued !== undefined && issued.pem !== certificate.issued?.pem) {
         adviser.noteIssued(host, issued);
       }
-    } else if (adviceAt <= store.now()) {
+    } else if (adviceAt <= store.timeOfDay()) {
       await adviser.ask(certificate);
     }
   }

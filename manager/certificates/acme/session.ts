@@ -12,7 +12,7 @@ import type { Id } from '../../../shared/model/meta.ts';
 import { once } from '../../../shared/once.ts';
 import type { RecordsDependencies } from '../dns/records.ts';
 import { OrderError } from '../errors.ts';
-import { nextFailure, standing } from '../policy.ts';
+import { nextFailure, retryTime } from '../policy.ts';
 import type { AcmeCa, ConnectAcme } from './api.ts';
 
 export interface AcmeDependencies extends RecordsDependencies {
@@ -59,7 +59,7 @@ export class AcmeSession {
       if (known?.email === settings.email && before === undefined) {
         return known;
       }
-      if ((standing(before, settings)?.retryAt ?? 0) > store.now()) {
+      if (retryTime(before, settings, store.timeOfDay()) > store.timeOfDay()) {
         return undefined;
       }
       try {
@@ -67,7 +67,7 @@ export class AcmeSession {
         await this.changeIssuers(() => ({ account, failure: undefined }));
         return account;
       } catch (error) {
-        const failure = nextFailure({ failure: before }, error, settings, store.now());
+        const failure = nextFailure({ failure: before }, error, settings, store.timeOfDay());
         await this.changeIssuers(() => ({ failure }));
         await this.forgetIfClosed(known, error);
         log.warn({ error: failure.reason }, 'the ACME account cannot be set up');

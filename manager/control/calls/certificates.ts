@@ -64,12 +64,12 @@ export function renewCertificate(calls: CallRunner, { ref }: Reference, context:
 function withoutWait(tx: WriteTransaction, stored: AcmeFailure | undefined): AcmeFailure | undefined {
   const settings = settingsOf(tx);
   const failure = settings && standing(stored, settings);
-  if (failure?.isImposed && failure.retryAt > tx.now) {
+  if (failure?.isImposed && failure.retryAt > tx.timeOfDay) {
     throw invalid(
       `the CA takes no order before ${new Date(failure.retryAt).toISOString()}: ${failure.reason}`,
     );
   }
-  return failure && { ...failure, retryAt: tx.now };
+  return failure && { ...failure, retryAt: tx.timeOfDay };
 }
 
 /** @param labels of the swarm */

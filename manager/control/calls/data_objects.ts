@@ -210,7 +210,7 @@ function checkCertificate(tx: WriteTransaction, table: DataTable, spec: ConfigSp
   if (table === 'config' && isCertificateSecret(spec.labels)) {
     throw invalid(`the label ${CERTIFICATE_LABEL} belongs on a secret, because a config would show the key`);
   }
-  checkCertificateSecret(spec, tx.now);
+  checkCertificateSecret(spec, tx.timeOfDay);
   checkCertificateRelease(tx, spec);
 }
 

@@ -3,6 +3,7 @@ import { isOneOff } from '../../../shared/api/one_off.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { upgradeProblem } from '../../../shared/model/features.ts';
 import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../../shared/model/job.ts';
+import type { Instant } from '../../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { ScheduleStatus } from '../../../shared/model/service_progress.ts';
 import { hasOwnLabels, readSchedule, type Schedule } from '../../../shared/schedule/labels.ts';
@@ -41,11 +42,15 @@ export function jobChecks(view: ReadView): readonly PartCheck<ServiceSpec>[] {
  * waits for its time, unless the update is forced. An unchanged deploy of a stack lets a run go on.
  * @param before undefined for a new service
  */
-export function afterRequest(before: Service | undefined, requested: Service, now: number): Service {
+export function afterRequest(
+  before: Service | undefined,
+  requested: Service,
+  { now, timeOfDay }: Instant,
+): Service {
   const earlier = before && readSchedule(before.spec).schedule;
   const { schedule } = readSchedule(requested.spec);
   const { schedule: _old, ...rest } = requested;
-  const status = schedule && scheduleStatus(before, requested, schedule, now);
+  const status = schedule && scheduleStatus(before, requested, schedule, timeOfDay);
   const service = status === undefined ? rest : { ...rest, schedule: status };
   if (!isJob(service.spec.mode)) {
     return service;

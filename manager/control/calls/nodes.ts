@@ -147,7 +147,7 @@ function checkRemoval(node: Node, force: boolean, nodes: Iterable<Node>, raft: R
 
 function checkRoomToRevoke(tx: WriteTransaction): void {
   const cluster = clusterOf(tx);
-  const valid = cluster?.revoked.filter(({ expiresAt }) => expiresAt > tx.now) ?? [];
+  const valid = cluster?.revoked.filter(({ expiresAt }) => expiresAt > tx.timeOfDay) ?? [];
   if (valid.length >= MAX_REVOKED) {
     const first = valid.reduce(
       (least, { expiresAt }) => Math.min(least, expiresAt),
@@ -169,9 +169,12 @@ export function forgetNode(tx: WriteTransaction, node: Node): void {
 /** Refuses the certificate until it expires, and drops entries of expired ones. */
 function revoke(tx: WriteTransaction, node: Node): void {
   for (const cluster of tx.all('cluster')) {
-    const entry = { nodeId: node.id, expiresAt: expiryOf(node, tx.now, cluster.spec.ca.nodeCertExpiryMs) };
+    const entry = {
+      nodeId: node.id,
+      expiresAt: expiryOf(node, tx.timeOfDay, cluster.spec.ca.nodeCertExpiryMs),
+    };
     const others = cluster.revoked.filter(
-      ({ nodeId, expiresAt }) => nodeId !== node.id && expiresAt > tx.now,
+      ({ nodeId, expiresAt }) => nodeId !== node.id && expiresAt > tx.timeOfDay,
     );
     tx.update('cluster', { ...cluster, revoked: [...others, entry] });
   }

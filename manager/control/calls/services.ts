@@ -2,6 +2,7 @@
 import { inSlices, mapped } from '../../../shared/async/slices.ts';
 import { newId } from '../../../shared/ids.ts';
 import { isOfNewestRun } from '../../../shared/model/job.ts';
+import type { Instant } from '../../../shared/model/meta.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
 import type { Task } from '../../../shared/model/task.ts';
 import { wantedReplicas } from '../../../shared/model/wanted_replicas.ts';
@@ -141,8 +142,8 @@ export class ServiceCalls {
     if (mayLeaveFolder(request.spec)) {
       await this.askForCopies(request.spec, context);
     }
-    return this.simulate(context, (view, now) =>
-      decideCreation({ view, places: this.places }, request, newId(this.calls.random), now),
+    return this.simulate(context, (view, instant) =>
+      decideCreation({ view, places: this.places }, request, newId(this.calls.random), instant),
     );
   }
 
@@ -153,7 +154,9 @@ export class ServiceCalls {
     if (mayLeaveFolder(request.spec)) {
       await this.askForCopies(request.spec, context);
     }
-    return this.simulate(context, (view, now) => decideUpdate({ view, places: this.places }, request, now));
+    return this.simulate(context, (view, instant) =>
+      decideUpdate({ view, places: this.places }, request, instant),
+    );
   }
 
   private askForCopies(spec: ServiceSpec, { signal }: CallContext): Promise<void> {
@@ -163,11 +166,11 @@ export class ServiceCalls {
 
   private async simulate(
     context: CallContext,
-    decide: (view: ReadView, now: number) => ServiceResult,
+    decide: (view: ReadView, instant: Instant) => ServiceResult,
   ): Promise<DryRun> {
     const { clock, store } = this.calls;
     const decided = await this.calls.read(context, (view) => {
-      const result = decide(view, store.now());
+      const result = decide(view, { now: store.now(), timeOfDay: store.timeOfDay() });
       const warden = this.calls.wardenOf(context, view);
       warden?.refuse(warden.service(view.get('service', result.service.id)?.spec, result.service.spec));
       return result;
@@ -204,7 +207,7 @@ export function createService(on: ServiceWriter, spec: ServiceSpec, id: string):
   const { tx, places } = on;
   const decided = completeOneOff(
     { view: tx, places },
-    decideCreation({ view: tx, places }, { spec }, id, tx.now),
+    decideCreation({ view: tx, places }, { spec }, id, tx),
   );
   const warnings = admit(on, decided);
   tx.create('service', decided.service);
@@ -214,7 +217,7 @@ export function createService(on: ServiceWriter, spec: ServiceSpec, id: string):
 
 /** @param request with a valid spec */
 export function updateService(on: ServiceWriter, request: UpdateRequest): ServiceResult {
-  const decided = decideUpdate({ view: on.tx, places: on.places }, request, on.tx.now);
+  const decided = decideUpdate({ view: on.tx, places: on.places }, request, on.tx);
   const warnings = admit(on, decided);
   // Written even if nothing differs, because clients wait for the next version.
   on.tx.update('service', decided.service);
@@ -243,9 +246,10 @@ function decideCreation(
   sources: HomeSources,
   request: { readonly spec: ServiceSpec },
   id: string,
-  now: number,
+  instant: Instant,
 ): ServiceResult {
   const { view } = sources;
+  const { now } = instant;
   checkServiceName(view, request.spec.name);
   const local = withLocalIds(view, withPortAddresses(withPlugins(sources, request.spec)).spec);
   const warnings = [...local.warnings, ...judgeChange(serviceChecks(view, sources.places), [], local.spec)];
@@ -255,13 +259,14 @@ function decideCreation(
   checkPluginOptions(sources, spec);
   const mayLeave = checkHomes({ ...sources, now }, undefined, service);
   return {
-    service: withTypedConstraints(view, undefined, afterRequest(undefined, service, now), mayLeave),
+    service: withTypedConstraints(view, undefined, afterRequest(undefined, service, instant), mayLeave),
     warnings: [...warnings, ...judgeProcessors(view, undefined, service)],
   };
 }
 
-function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number): ServiceResult {
+function decideUpdate(sources: HomeSources, request: UpdateRequest, instant: Instant): ServiceResult {
   const { view } = sources;
+  const { now } = instant;
   const service = resolve(view, 'service', request.ref);
   if (service.meta.version !== request.version) {
     throw outOfSequence('service', service.id);
@@ -298,7 +303,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, now: number)
     now,
   );
   return {
-    service: withTypedConstraints(view, service, afterRequest(service, held, now), mayLeave),
+    service: withTypedConstraints(view, service, afterRequest(service, held, instant), mayLeave),
     warnings: [...warnings, ...judgeProcessors(view, service, changed), ...stopWarnings(changed)],
   };
 }

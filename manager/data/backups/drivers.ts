@@ -57,7 +57,7 @@ export class BackupDrivers {
     if (attempt.operation.backup.startedAt === 0) {
       await attempt.write((one, tx) => ({
         ...one,
-        backup: { ...one.backup, startedAt: Math.floor(tx.now) },
+        backup: { ...one.backup, startedAt: tx.timeOfDay },
       }));
     }
     await this.handOver(attempt);

@@ -31,7 +31,7 @@ import { withCheck, withoutVerdicts, withRestore, withVerdictsOn } from './sound
 import { endWorkOfSavedState, makeRoom } from './turns.ts';
 
 /** The store, or an attempt's way to it. */
-export type Writer = Pick<Store, 'view' | 'now'> & {
+export type Writer = Pick<Store, 'view' | 'timeOfDay'> & {
   update(write: (tx: WriteTransaction) => void): Promise<void>;
 };
 
@@ -72,7 +72,7 @@ export async function changeBackups(store: Writer, change: BackupChange, series:
 export async function recordBackup(store: Writer, report: BackupReport, close = store): Promise<void> {
   const schedule = clusterOf(store.view)?.backups?.settings.schedule;
   if (schedule !== undefined) {
-    const tried = { startedAt: report.startedAt, schedule, now: store.now() };
+    const tried = { startedAt: report.startedAt, schedule, now: store.timeOfDay() };
     await putOutcomes(store, report.data, ({ error, holds }, copy) => ({
       ...outcomeOf(tried, error, copy.backup),
       ...(error === '' && { holds }),
@@ -90,8 +90,8 @@ export function recordOutcome(
     const { schedule } = backups.settings;
     putBackups(tx, {
       ...backups,
-      dueAt: nextAfter(schedule, tx.now),
-      outcome: outcomeOf({ startedAt, schedule, now: tx.now }, error, backups.outcome),
+      dueAt: nextAfter(schedule, tx.timeOfDay),
+      outcome: outcomeOf({ startedAt, schedule, now: tx.timeOfDay }, error, backups.outcome),
       pruneError: beginningOf(pruneError, MAX_ERROR_LENGTH),
     });
   }
@@ -100,7 +100,7 @@ export function recordOutcome(
 export function skipDueBackup(tx: WriteTransaction): void {
   const backups = clusterOf(tx)?.backups;
   if (backups !== undefined) {
-    putBackups(tx, { ...backups, dueAt: nextAfter(backups.settings.schedule, tx.now) });
+    putBackups(tx, { ...backups, dueAt: nextAfter(backups.settings.schedule, tx.timeOfDay) });
   }
 }
 
@@ -114,7 +114,7 @@ function outcomeOf(
   before = NO_OUTCOME,
 ): BackupOutcome {
   // The next backup may take as long as this one.
-  const oldAt = oldAfter(schedule, now) + now - startedAt;
+  const oldAt = oldAfter(schedule, now) + Math.max(0, now - startedAt);
   return error === ''
     ? { goodAt: startedAt, oldAt, error }
     : { ...before, error: beginningOf(error, MAX_ERROR_LENGTH) };
@@ -146,7 +146,9 @@ export function noteRestore(tx: WriteTransaction, series: Id, lost: readonly Nod
   ].filter(({ nodeId, labels }) => tx.volumesByNode(nodeId).length + Object.keys(labels).length > 0);
   // The state may come from a copy of the repository, which has another id.
   const { repositoryId: _, ...stored } = withoutVerdicts(cluster.backups);
-  const backups = { ...stored, series, seriesAt: Math.floor(tx.now), isPaused: true };
+  // A copy is younger than its original, even if a wrong clock has dated that.
+  const seriesAt = Math.max(tx.timeOfDay, (stored.seriesAt ?? 0) + 1);
+  const backups = { ...stored, series, seriesAt, isPaused: true };
   tx.update('cluster', { ...cluster, backups, ...(lostNodes.length > 0 && { lostNodes }) });
 }
 
@@ -212,11 +214,13 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
       ...before,
       settings,
       series: before?.series ?? series,
-      ...(before === undefined && managersKnowChecks(tx) && { seriesAt: Math.floor(tx.now) }),
+      ...(before === undefined && managersKnowChecks(tx) && { seriesAt: tx.timeOfDay }),
       isPaused: before?.isPaused ?? false,
       // A backup that gave way to this change stays due.
       dueAt:
-        before?.settings.schedule === settings.schedule ? before.dueAt : nextAfter(settings.schedule, tx.now),
+        before?.settings.schedule === settings.schedule
+          ? before.dueAt
+          : nextAfter(settings.schedule, tx.timeOfDay),
       outcome: before !== undefined && isSameTarget(before, settings) ? before.outcome : NO_OUTCOME,
       pruneError: '',
     };
@@ -242,7 +246,7 @@ function changed(tx: WriteTransaction, change: BackupChange, series: Id): Cluste
     return withRestore(before, change.restore);
   }
   return change.kind === 'resume'
-    ? { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.now) }
+    ? { ...before, isPaused: false, dueAt: nextAfter(before.settings.schedule, tx.timeOfDay) }
     : before;
 }
 

@@ -129,7 +129,7 @@ export class BackupMaker implements BackupService {
     const { wish } = request;
     await raft.readBarrier(signal);
     const judge = (view: ReadView, wished: typeof wish) => {
-      const warden = wardenOf(view, peer, store.now());
+      const warden = wardenOf(view, peer, store.timeOfDay());
       if (wished.kind === 'forget') {
         warden?.requireAdmin('forgetting backups');
       } else if (wished.kind === 'restore') {
@@ -175,7 +175,7 @@ export class BackupMaker implements BackupService {
       get view() {
         return store.view;
       },
-      now: () => store.now(),
+      timeOfDay: () => store.timeOfDay(),
       update: (write) =>
         attempt?.write((operation, tx) => {
           write(tx);

@@ -1,11 +1,12 @@
 // Decides what the time means for a service with a schedule: wait, start a run, or let this time pass. The run and the next
 // time are one write, so a change of the leader neither repeats nor loses a run. Pure.
 import { isJob, MAX_OPEN_RUNS, openRuns, withNewRun } from '../../../shared/model/job.ts';
+import type { Instant } from '../../../shared/model/meta.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import type { RunCause } from '../../../shared/model/service_progress.ts';
 import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import type { Schedule } from '../../../shared/schedule/labels.ts';
-import { nextTime } from '../../../shared/schedule/times.ts';
+import { isTooFarAhead, nextTime } from '../../../shared/schedule/times.ts';
 import { isWanted } from '../plan/instance.ts';
 
 /** A run may start this late, ms, which covers an election. A later time counts as missed. */
@@ -23,13 +24,14 @@ export function decideSchedule(
   service: Service,
   schedule: Schedule | undefined,
   tasks: readonly Task[],
-  now: number,
+  instant: Instant,
 ): ScheduleDecision {
+  const now = instant.timeOfDay;
   const { schedule: status, ...rest } = service;
   if (schedule === undefined) {
     return status === undefined ? { kind: 'wait' } : { kind: 'end', service: rest };
   }
-  if (status === undefined) {
+  if (status === undefined || isOfWrongClock(schedule, status.nextAt, now)) {
     return { kind: 'begin', service: { ...service, schedule: { nextAt: nextTime(schedule, now, now) } } };
   }
   const dueAt = status.nextAt;
@@ -52,8 +54,19 @@ export function decideSchedule(
   }
   return {
     kind: 'run',
-    service: started({ ...service, schedule: next }, schedule, isOnTime ? 'schedule' : 'catch-up', now),
+    service: started(
+      { ...service, schedule: next },
+      schedule,
+      isOnTime ? 'schedule' : 'catch-up',
+      instant.now,
+    ),
   };
+}
+
+function isOfWrongClock(schedule: Schedule, nextAt: number, now: number): boolean {
+  // While swarm-cronjob starts the runs, the managers wait for the time after its next one.
+  const from = schedule.source === 'swarm-cronjob' ? nextTime(schedule, now + ON_TIME_MS, now) : now;
+  return isTooFarAhead(schedule, nextAt, from);
 }
 
 function isBusy(service: Service, { overlap }: Schedule, tasks: readonly Task[]): boolean {

@@ -49,6 +49,7 @@ it('sees a change of a node that comes while it writes the evictions of an earli
     view: real.view,
     scan: (table, range) => real.scan(table, range),
     now: () => real.now(),
+    timeOfDay: () => real.timeOfDay(),
     watch: (listener) => real.watch(listener),
     update: async (write) => {
       const result = await real.update(write);

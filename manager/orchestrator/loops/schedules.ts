@@ -1,6 +1,6 @@
 // The shell around `decideSchedule`. It writes runs into services, and the service loop then makes their tasks.
 import { isStoppedByUser } from '../../../shared/api/stack_labels.ts';
-import type { Id } from '../../../shared/model/meta.ts';
+import type { Id, Instant } from '../../../shared/model/meta.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { readSchedule, type Schedule } from '../../../shared/schedule/labels.ts';
 import {
@@ -18,6 +18,7 @@ import { decideSchedule, type ScheduleDecision } from '../jobs/schedule_plan.ts'
 import { followsCronjobLabels, isSwarmCronjob } from '../jobs/swarm_cronjob.ts';
 
 export class Schedules implements DueWork {
+  readonly isByTimeOfDay = true;
   private readonly dependencies: LoopDependencies;
   private followsCronjobs = false;
 
@@ -48,7 +49,7 @@ export class Schedules implements DueWork {
 
   async handle(id: Id): Promise<number | undefined> {
     const { store, log } = this.dependencies;
-    let decision = this.decide(id, store.view, store.now());
+    let decision = this.decide(id, store.view, { now: store.now(), timeOfDay: store.timeOfDay() });
     if (decision.kind !== 'wait') {
       decision = await store.update((tx) => this.write(tx, id));
     }
@@ -61,7 +62,7 @@ export class Schedules implements DueWork {
   }
 
   private write(tx: WriteTransaction, id: Id): ScheduleDecision {
-    const decision = this.decide(id, tx, tx.now);
+    const decision = this.decide(id, tx, tx);
     if (decision.kind === 'wait') {
       return decision;
     }
@@ -79,11 +80,11 @@ export class Schedules implements DueWork {
     return decision;
   }
 
-  private decide(id: Id, view: ReadView, now: number): ScheduleDecision {
+  private decide(id: Id, view: ReadView, instant: Instant): ScheduleDecision {
     const service = view.get('service', id);
     return service === undefined
       ? { kind: 'wait' }
-      : decideSchedule(service, this.scheduleOf(service), view.tasksByService(id), now);
+      : decideSchedule(service, this.scheduleOf(service), view.tasksByService(id), instant);
   }
 
   private scheduleOf({ spec }: Service): Schedule | undefined {

@@ -285,7 +285,7 @@ export class GroupCommit {
   }
 
   private execute(group: Group, caller: Waiting, overlay: Overlay): void {
-    const tx = new Transaction(overlay, group.now);
+    const tx = new Transaction(overlay, group.now, Math.min(group.now, this.time.timeOfDay()));
     try {
       caller.run(tx);
       const touched = tx.overlay.touched();

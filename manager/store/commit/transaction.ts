@@ -11,16 +11,18 @@ import { View } from '../tables/view.ts';
 
 export class Transaction extends View implements WriteTransaction {
   readonly now: number;
+  readonly timeOfDay: number;
   readonly overlay: Overlay;
   readonly lines: { readonly fields: object; readonly message: string }[] = [];
   private open = true;
 
   /** @param parent the state it runs on, which must not change while the transaction is open */
-  constructor(parent: Source, now: number) {
+  constructor(parent: Source, now: number, timeOfDay: number) {
     const overlay = new Overlay(parent);
     super(overlay);
     this.overlay = overlay;
     this.now = now;
+    this.timeOfDay = timeOfDay;
   }
 
   create<T extends TableName>(table: T, object: Tables[T]): void {

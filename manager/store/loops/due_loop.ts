@@ -15,6 +15,8 @@ export interface DueLoopDependencies {
 }
 
 export interface DueWork {
+  /** `handle` returns a time of day, not a time of the store. */
+  readonly isByTimeOfDay?: boolean;
   /** Every object that an earlier leader may have left unfinished. */
   all(): Iterable<Id>;
   affectedBy(change: StoreChange): Iterable<Id>;
@@ -104,9 +106,8 @@ export class DueLoop implements Startable {
     this.timers.delete(id);
     const againAt = await this.work.handle(id);
     if (againAt !== undefined && !this.loop.stopped) {
-      const timer = clock.after(Math.min(LONGEST_SLEEP_MS, Math.max(0, againAt - store.now())), () =>
-        this.ask(id),
-      );
+      const now = this.work.isByTimeOfDay ? store.timeOfDay() : store.now();
+      const timer = clock.after(Math.min(LONGEST_SLEEP_MS, Math.max(0, againAt - now)), () => this.ask(id));
       this.timers.set(id, timer);
     }
   }

@@ -24,7 +24,7 @@ const CALM_MS = [30_000, 5 * 60_000, 30 * 60_000, 2 * 3_600_000] as const;
 /** A fault that comes back within this time after its end is a relapse, ms. */
 export const RELAPSE_MS = 6 * 3_600_000;
 /** When a site is back, the other faults of its alert get so long to end too, ms. Then they are an alert of their own. */
-const AFTERMATH_MS = 5 * 60_000;
+export const AFTERMATH_MS = 5 * 60_000;
 /** More subjects than these in one look share one message. */
 const MAX_MESSAGES_AT_ONCE = 5;
 /** These keep the record within one entry of the log. Further findings wait for room, and critical ones go first. */

@@ -18,13 +18,12 @@ import { notFound } from '../../control/errors.ts';
 import { resolve } from '../../control/reference.ts';
 import type { ReadView } from '../../store/api.ts';
 import { badMute } from './errors.ts';
+import { MAX_MUTE_DAYS, standingMutes } from './past_times.ts';
 import { hasChannels, watchOf } from './records.ts';
 
 const MAX_MUTES = 100;
 /** The role `deploy` leaves room for the mutes of an admin. */
 const MAX_MUTES_FOR_GRANTS = 80;
-/** A mute that nobody remembers must end. Only stacks, such as previews, can be muted for good. */
-const MAX_MUTE_DAYS = 30;
 
 export interface MuteScene {
   readonly view: ReadView;
@@ -48,7 +47,7 @@ export function mutesAfter(
   if (!hasChannels(view)) {
     throw badMute('there is no channel, so nothing is sent: see `skein alert add --help`');
   }
-  const standing = watchOf(view).mutes.filter(({ until }) => until > now);
+  const standing = standingMutes(watchOf(view), now);
   // The subject of a mute may be gone by now.
   const subject = standing.some((one) => isSameSubject(one.subject, asked)) ? asked : named(view, asked);
   if (forMs === 0 && isSameSubject(subject, WHOLE_CLUSTER)) {

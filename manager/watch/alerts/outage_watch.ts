@@ -16,6 +16,7 @@ import { clusterOf } from '../../store/the_cluster.ts';
 import type { Send } from './channels/api.ts';
 import { calmMs, isMuted, LASTING_MS, RELAPSE_MS, REMINDER_MS } from './decide.ts';
 import { type OutageMemory, outageReportOf, type ToldOutage } from './outage.ts';
+import { standingMutes } from './past_times.ts';
 import { channelsOf, watchOf } from './records.ts';
 
 const LOOK_MS = 5_000;
@@ -27,7 +28,7 @@ const RETRY_MS = 30_000;
 export interface OutageWatchDependencies {
   readonly clock: Clock;
   readonly log: Logger;
-  readonly store: Pick<Store, 'view' | 'now'>;
+  readonly store: Pick<Store, 'view' | 'timeOfDay'>;
   readonly raft: Pick<RaftNode, 'status' | 'onStatus'>;
   readonly send: Send;
   readonly probe: (address: string, nodeId: string, signal: AbortSignal) => Promise<ManagerState>;
@@ -85,7 +86,7 @@ export class OutageWatch implements Startable {
 
   private enter(hasLeader: boolean): void {
     const { clock, store } = this.dependencies;
-    this.phase = { hasLeader, since: store.now(), monotonic: clock.monotonic() };
+    this.phase = { hasLeader, since: store.timeOfDay(), monotonic: clock.monotonic() };
     this.plan();
   }
 
@@ -101,7 +102,7 @@ export class OutageWatch implements Startable {
     const { clock, store } = this.dependencies;
     const { hasLeader, monotonic } = this.phase;
     const lastedMs = clock.monotonic() - monotonic;
-    const mutes = watchOf(store.view).mutes.filter(({ until }) => until > store.now());
+    const mutes = standingMutes(watchOf(store.view), store.timeOfDay());
     if (hasLeader) {
       await this.endIfCalm(lastedMs);
     } else if (lastedMs >= LASTING_MS && !isMuted(mutes, [])) {
@@ -116,7 +117,7 @@ export class OutageWatch implements Startable {
       ({ name, type }) =>
         type !== 'heartbeat' &&
         clock.monotonic() >= (this.retryAt.get(name) ?? 0) &&
-        store.now() - (this.toldAt(name) ?? 0) >= REMINDER_MS,
+        store.timeOfDay() - (this.toldAt(name) ?? 0) >= REMINDER_MS,
     );
     if (due.length === 0 || !(this.hasTold || (await this.hasTurn(lastedMs))) || this.phase.hasLeader) {
       return;
@@ -159,7 +160,7 @@ export class OutageWatch implements Startable {
     const { store, log, send } = this.dependencies;
     const letter = {
       event: this.toldAt(channel.name) === undefined ? 'begin' : 'reminder',
-      at: store.now(),
+      at: store.timeOfDay(),
       report: outageReportOf(this.hostname(), since, this.silent),
       clusterId: clusterOf(store.view)?.id ?? '',
       serial: 0,

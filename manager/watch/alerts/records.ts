@@ -95,7 +95,7 @@ export function putWatch(tx: WriteTransaction, watch: Watch, notices: readonly N
 export function skipUsedSerials(tx: WriteTransaction): void {
   if (hasChannels(tx)) {
     const watch = watchOf(tx);
-    const lastSerial = Math.max(watch.lastSerial, Math.floor(tx.now / 1_000));
+    const lastSerial = Math.max(watch.lastSerial, Math.floor(tx.timeOfDay / 1_000));
     putWatch(tx, { ...watch, lastSerial });
     for (const channel of channelsOf(tx)) {
       putChannel(tx, { ...channel, delivered: lastSerial });
@@ -107,7 +107,7 @@ export function skipUsedSerials(tx: WriteTransaction): void {
 export function noteTry(tx: WriteTransaction, tried: Channel, error: string): void {
   const channel = channelOf(tx, tried.name);
   if (channel?.address === tried.address && channel.error !== error) {
-    const failingSince = error === '' ? 0 : channel.failingSince || tx.now;
+    const failingSince = error === '' ? 0 : channel.failingSince || tx.timeOfDay;
     putChannel(tx, { ...channel, error, failingSince });
   }
 }

@@ -17,6 +17,7 @@ import type { Send } from './channels/api.ts';
 import { badChannel, channelFailed, noSuchChannel } from './errors.ts';
 import { mutesAfter } from './mutes.ts';
 import { outageReportOf } from './outage.ts';
+import { withPastTimes } from './past_times.ts';
 import {
   channelOf,
   channelsOf,
@@ -47,11 +48,11 @@ export class AlertCalls implements AlertService {
   async getStatus({ signal }: CallContext): Promise<AlertStatus> {
     const { store, raft } = this.dependencies;
     await raft.readBarrier(signal);
-    const { alerts, mutes } = watchOf(store.view);
+    const { alerts, mutes } = withPastTimes(watchOf(store.view), store.timeOfDay());
     return {
       channels: channelViews(store.view),
       alerts: alerts.map(({ report }) => report),
-      mutes: mutes.filter(({ until }) => until > store.now()),
+      mutes,
     };
   }
 
@@ -74,7 +75,7 @@ export class AlertCalls implements AlertService {
       const isFirst = channelsOf(tx).every(({ type }) => type === 'heartbeat') && spec.type !== 'heartbeat';
       const watch = watchOf(tx);
       const untold = (isFirst ? watch.alerts : []).map(
-        ({ report }) => ({ event: 'begin', at: tx.now, report }) as const,
+        ({ report }) => ({ event: 'begin', at: tx.timeOfDay, report }) as const,
       );
       const unheard = spec.type === 'heartbeat' ? [] : watch.alerts.map(({ report }) => report.number);
       putChannel(tx, { ...spec, rootPem, delivered: watch.lastSerial, error: '', failingSince: 0, unheard });
@@ -92,8 +93,8 @@ export class AlertCalls implements AlertService {
     const channel = existing(store.view, ref);
     const letter = {
       event: 'test',
-      at: store.now(),
-      report: testReport(channel, store.now()),
+      at: store.timeOfDay(),
+      report: testReport(channel, store.timeOfDay()),
       clusterId: clusterOf(store.view)?.id ?? '',
       serial: 0,
       missed: 0,
@@ -108,9 +109,9 @@ export class AlertCalls implements AlertService {
 
   async mute(request: MuteRequest, { peer }: CallContext): Promise<void> {
     await this.dependencies.store.update((tx) => {
-      const warden = wardenOf(tx, peer, tx.now);
+      const warden = wardenOf(tx, peer, tx.timeOfDay);
       const watch = watchOf(tx);
-      putWatch(tx, { ...watch, mutes: mutesAfter(request, { view: tx, warden, now: tx.now }) });
+      putWatch(tx, { ...watch, mutes: mutesAfter(request, { view: tx, warden, now: tx.timeOfDay }) });
     });
   }
 

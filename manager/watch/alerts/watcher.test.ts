@@ -263,6 +263,21 @@ it('only the channels that were told of a lost majority get its end', async () =
   expect([got('mail').length, got('phone').length]).toEqual([1, 2]);
 });
 
+it('alerts and mutes follow the clock after it was two years ahead', async () => {
+  const { clock, world, calls, pass, fill, got } = await scene('phone');
+  clock.aheadMs = 730 * 86_400_000;
+  await calls.mute({ subject: { kind: 'node', name: 'h1' }, forMs: 60_000_000 }, CONTEXT);
+  fill(0);
+  await pass(40);
+  clock.aheadMs = 0;
+  await pass(70);
+  expect([got('phone'), (await calls.getStatus(CONTEXT)).mutes]).toEqual([[FULL], []]);
+  expect(world.letters[0]?.[1]?.report.since).toBeLessThan(clock.now());
+  fill();
+  await pass(60);
+  expect(got('phone')).toEqual([FULL, ROOMY]);
+});
+
 it('a node that hangs is an alert, and its full disk is not over meanwhile', async () => {
   const { world, pass, fill, got } = await scene('phone');
   fill(0);

@@ -14,6 +14,7 @@ import type { Letter, Send } from './channels/api.ts';
 import { Courier, type CourierDependencies } from './courier.ts';
 import { type Decision, decide, type Look } from './decide.ts';
 import { type LastWordsDependencies, lastWordsOf } from './last_words.ts';
+import { withPastTimes } from './past_times.ts';
 import { hasChannels, putWatch, watchOf } from './records.ts';
 import { sightingsOf, unprovenSites } from './sightings.ts';
 
@@ -131,12 +132,12 @@ export class AlertWatcher implements Startable {
   }
 
   private decideOn(view: ReadView, look: Look, now: number): Decision {
-    return decide({ ...watchOf(view), ...this.unstored }, look, now);
+    return decide(withPastTimes({ ...watchOf(view), ...this.unstored }, now), look, now);
   }
 
   private recordInMemory(look: Look): void {
     const { store } = this.dependencies;
-    const { watch, notices } = this.decideOn(store.view, look, store.now());
+    const { watch, notices } = this.decideOn(store.view, look, store.timeOfDay());
     const { suspects, alerts, ended, lastNumber } = watch;
     this.unstored = { suspects, alerts, ended, lastNumber };
     for (const notice of notices) {
@@ -146,9 +147,9 @@ export class AlertWatcher implements Startable {
 
   private async record(look: Look): Promise<void> {
     const { store, log } = this.dependencies;
-    const isNews = !same(this.decideOn(store.view, look, store.now()).watch, watchOf(store.view));
+    const isNews = !same(this.decideOn(store.view, look, store.timeOfDay()).watch, watchOf(store.view));
     const write = (tx: WriteTransaction) => {
-      const { watch, notices } = this.decideOn(tx, look, tx.now);
+      const { watch, notices } = this.decideOn(tx, look, tx.timeOfDay);
       putWatch(tx, watch, notices);
       return notices;
     };

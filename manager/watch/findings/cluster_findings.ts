@@ -43,13 +43,14 @@ export async function clusterFindings(
 ): Promise<ClusterFindings> {
   const { store, clock, volumes, loneImages } = dependencies;
   const { copies, mirrors } = await reportedData(dependencies, signal);
-  const domains = await inSlices(clock, listDomains(store.view, store.now()), signal);
+  const domains = await inSlices(clock, listDomains(store.view, store.timeOfDay()), signal);
   const services = [...store.view.all('service')];
   const withNote = dataNoter(store.view, volumes, store.now());
   const tasks = await inSlices(clock, mapped(store.scan('task', {}), withNote), signal);
   const lone = await loneImages(signal);
   const { view } = store;
   const cluster = {
+    timeOfDay: store.timeOfDay(),
     nodes: [...view.all('node')],
     answeringNodeId,
     services,

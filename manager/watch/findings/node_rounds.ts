@@ -197,5 +197,5 @@ function failureOf(node: Node, error: unknown): Finding {
 }
 
 function seenByItsNode(finding: Finding): Finding {
-  return { ...finding, witnesses: [finding.node] };
+  return { ...finding, witnesses: finding.witnesses ?? [finding.node] };
 }

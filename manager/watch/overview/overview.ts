@@ -52,7 +52,7 @@ export class Overview implements Omit<OverviewService, 'readHistory'> {
   async listDomains({ signal }: CallContext): Promise<DomainList> {
     const { store, clock, readBarrier } = this.dependencies;
     await readBarrier(signal);
-    return inSlices(clock, listDomains(store.view, store.now()), signal);
+    return inSlices(clock, listDomains(store.view, store.timeOfDay()), signal);
   }
 
   async *watch({ signal }: CallContext): AsyncGenerator<OverviewPart> {
@@ -111,7 +111,7 @@ export class Overview implements Omit<OverviewService, 'readHistory'> {
         return undefined;
       }
       const before = last;
-      last = await inSlices(clock, listDomains(store.view, store.now()));
+      last = await inSlices(clock, listDomains(store.view, store.timeOfDay()));
       dueAt = clock.monotonic() + DOMAINS_MS;
       return isDeepStrictEqual(before, last) ? undefined : last;
     };
