@@ -16,6 +16,10 @@ import type { DaemonParts } from './parts.ts';
 import { daemonId } from './root/daemon_id.ts';
 import { searchNode } from '../worker/kept_logs/node_search.ts';
 import { searchRequests } from '../worker/kept_logs/request_search.ts';
+import { mounts } from '../worker/kernel/mounts/mount_table.ts';
+import { dataPlaces } from './doctor/data_places.ts';
+import { DiskSurvey } from './doctor/disk_survey.ts';
+import { diskTools } from './doctor/disk_tools.ts';
 
 export interface ApiBackendDependencies {
   readonly clock: Clock;
@@ -34,6 +38,9 @@ export async function createApiBackend(
   const { root, insecureRegistries, defaultRegistry, registryMirrors } = options;
   const { missingParts, ...summary } = await readHostSummary({ clock, host, network }, options);
   const sshProblem = () => parts.sshKeys.problem();
+  const isHeld = (name: string) => volumes.holdersOf(name).length > 0;
+  const places = async () => dataPlaces(await volumes.list(), isHeld, parts.tasks());
+  const disks = new DiskSurvey({ clock, tools: diskTools(clock), mounts, places }, { root });
   return {
     node,
     accessBook: parts.accessBook,
@@ -100,8 +107,8 @@ export async function createApiBackend(
       const dockerSettings = () =>
         compareWithDocker(settingsPath('docker', process.env), [...options.given, ...proxies]);
       return new Doctor(
-        { clock, node, images, accessLog: parts.accessLog, missingParts, dockerSettings, sshProblem },
-        { root, apiCertificate: options.tls?.cert },
+        { clock, node, images, disks, accessLog: parts.accessLog, missingParts, dockerSettings, sshProblem },
+        { apiCertificate: options.tls?.cert },
       );
     },
     localNetworks: () => network.views(),

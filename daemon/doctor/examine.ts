@@ -1,6 +1,6 @@
 // Collects the facts of this node. It judges nothing, and connects only to nodes of its own cluster.
 import { once } from 'node:events';
-import { readFile, statfs } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { createConnection } from 'node:net';
 import { findHook, hookSearchPath } from '../../shared/acme_hook.ts';
 import { ACME_LABELS } from '../../shared/api/https_labels.ts';
@@ -15,6 +15,7 @@ import type { NetworkReport } from '../../worker/network/api.ts';
 import type { AccessLog } from '../../worker/proxy/access_log/access_log.ts';
 import { DEFAULT_CLUSTER_PORT, parseHostPort } from '../host/addresses.ts';
 import type { HostPart } from '../../shared/doctor/host_parts.ts';
+import type { DiskSurvey } from './disk_survey.ts';
 import type { SwarmNode } from '../node/swarm_node.ts';
 import {
   type CertificateLife,
@@ -32,28 +33,28 @@ export interface ExamineDependencies {
   readonly node: Pick<SwarmNode, 'status' | 'standing' | 'checkNetworks' | 'control' | 'findings'>;
   readonly images: Pick<ImageStore, 'find'>;
   readonly accessLog: Pick<AccessLog, 'answers'>;
+  readonly disks: Pick<DiskSurvey, 'facts'>;
   readonly missingParts: () => readonly HostPart[];
   readonly dockerSettings: () => Promise<DockerSettings>;
   readonly sshProblem: () => Promise<NodeFacts['sshProblem']>;
 }
 
 export interface ExamineOptions {
-  readonly root: string;
   /** File of `--tlscert`. */
   readonly apiCertificate: string | undefined;
 }
 
 export async function examine(
-  { clock, node, images, accessLog, missingParts, dockerSettings, sshProblem }: ExamineDependencies,
-  { root, apiCertificate }: ExamineOptions,
+  { clock, node, images, disks, accessLog, missingParts, dockerSettings, sshProblem }: ExamineDependencies,
+  { apiCertificate }: ExamineOptions,
   wantedImages: readonly string[],
   skipsLinks: boolean,
 ): Promise<NodeFacts> {
   const beganAt = clock.now();
   const identity = node.standing()?.identity;
   const others = node.status().remoteManagers.filter(({ nodeId }) => nodeId !== identity?.nodeId);
-  const [disk, managers, networks, api, dnsHookProblem] = await Promise.all([
-    statfs(root),
+  const [diskFacts, managers, networks, api, dnsHookProblem] = await Promise.all([
+    disks.facts(),
     Promise.all((skipsLinks ? [] : others).map((manager) => ifSilent(clock, manager))),
     skipsLinks || identity === undefined
       ? undefined
@@ -72,12 +73,7 @@ export async function examine(
       : [...lifeOf('node', identity.certificateChainPem), ...lifeOf('root', identity.rootPem)];
   return {
     beganAt,
-    disk: {
-      bytes: disk.blocks * disk.bsize,
-      freeBytes: disk.bavail * disk.bsize,
-      inodes: disk.files,
-      freeInodes: disk.ffree,
-    },
+    ...diskFacts,
     missingParts: missingParts(),
     certificates: [...own, ...api],
     silentPeers: [...managers.flat(), ...(networks?.silent ?? [])].slice(0, MAX_FACTS),

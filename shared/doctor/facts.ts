@@ -7,6 +7,8 @@ import { HOST_PARTS, type HostPart } from './host_parts.ts';
 /** Longest list, and longest text, in the facts of one node. */
 export const MAX_FACTS = 200;
 const MAX_FACT_LENGTH = 400;
+export const MAX_DATA_DISKS = 50;
+const DISK_KINDS = ['plain', 'mirrored', 'limit'] as const;
 const CERTIFICATE_KINDS = ['node', 'root', 'api'] as const;
 
 const SSH_PROBLEMS = ['no-account', 'foreign-account', 'cannot-write', 'cannot-run'] as const;
@@ -44,17 +46,39 @@ export interface SiteAnswers {
   readonly errors: number;
 }
 
+export interface DiskSpace {
+  readonly bytes: number;
+  readonly freeBytes: number;
+  readonly inodes: number;
+  readonly freeInodes: number;
+}
+
+/** What a node knows of a disk beside its space. Releases before 1.3.0 send none of it. */
+export interface DiskUse {
+  /** Where it is mounted. */
+  readonly path: string;
+  /** Names of the volumes and bound folders on it. */
+  readonly data: readonly string[];
+  /** What skein's state and that data take. Only of a disk that is short, and in the unit of which it is short. */
+  readonly taken?: { readonly unit: 'bytes' | 'inodes'; readonly amount: number };
+}
+
+/** A file system with data, other than that of `--root`. */
+export interface DataDisk extends DiskUse {
+  /** `limit`: not a file system, but the size limit of one volume. */
+  readonly kind: (typeof DISK_KINDS)[number];
+  /** Absent: it does not answer. */
+  readonly space?: DiskSpace;
+}
+
 export interface NodeFacts {
   /** By the node's clock, epoch ms. */
   readonly beganAt: number;
   readonly endedAt: number;
   /** Of the file system with skeind's `--root`. */
-  readonly disk: {
-    readonly bytes: number;
-    readonly freeBytes: number;
-    readonly inodes: number;
-    readonly freeInodes: number;
-  };
+  readonly disk: DiskSpace;
+  readonly diskUse?: DiskUse;
+  readonly dataDisks?: readonly DataDisk[];
   readonly missingParts: readonly HostPart[];
   readonly certificates: readonly CertificateLife[];
   readonly silentPeers: readonly SilentPeer[];
@@ -77,20 +101,17 @@ export interface NodeFacts {
 /** @throws SkeinError `bad-field` */
 export function readNodeFacts(json: unknown): NodeFacts {
   const fields = json instanceof Fields ? json : new Fields(json, 'NodeFacts');
-  const disk = fields.section('disk');
   const parts = fields.strings('missingParts');
   const certificates = fields.objects('certificates');
-  const text = (value: string) => beginningOf(value, MAX_FACT_LENGTH);
   const keys = (name: string) => fields.section('dockerSettings').strings(name).slice(0, MAX_FACTS).map(text);
   return {
     beganAt: fields.unsigned('beganAt'),
     endedAt: fields.unsigned('endedAt'),
-    disk: {
-      bytes: disk.float('bytes'),
-      freeBytes: disk.float('freeBytes'),
-      inodes: disk.float('inodes'),
-      freeInodes: disk.float('freeInodes'),
-    },
+    disk: readSpace(fields.section('disk')),
+    ...(fields.has('diskUse') && { diskUse: readUse(fields.section('diskUse')) }),
+    ...(fields.has('dataDisks') && {
+      dataDisks: fields.objects('dataDisks').slice(0, MAX_DATA_DISKS).map(readDataDisk),
+    }),
     missingParts: HOST_PARTS.filter((part) => parts.includes(part)),
     certificates: CERTIFICATE_KINDS.flatMap((kind) => {
       const life = certificates.find((one) => one.string('kind') === kind);
@@ -126,5 +147,36 @@ export function readNodeFacts(json: unknown): NodeFacts {
         })),
     }),
     missingImages: fields.numbers('missingImages').slice(0, MAX_FACTS),
+  };
+}
+
+function text(value: string): string {
+  return beginningOf(value, MAX_FACT_LENGTH);
+}
+
+function readSpace(space: Fields): DiskSpace {
+  return {
+    bytes: space.float('bytes'),
+    freeBytes: space.float('freeBytes'),
+    inodes: space.float('inodes'),
+    freeInodes: space.float('freeInodes'),
+  };
+}
+
+function readUse(use: Fields): DiskUse {
+  const taken = use.section('taken');
+  const unit = taken.string('unit') === 'inodes' ? 'inodes' : 'bytes';
+  return {
+    path: text(use.string('path')),
+    data: use.strings('data').slice(0, MAX_FACTS).map(text),
+    ...(use.has('taken') && { taken: { unit, amount: taken.float('amount') } }),
+  };
+}
+
+function readDataDisk(disk: Fields): DataDisk {
+  return {
+    ...readUse(disk),
+    kind: DISK_KINDS.find((kind) => kind === disk.string('kind')) ?? 'plain',
+    ...(disk.has('space') && { space: readSpace(disk.section('space')) }),
   };
 }

@@ -10,6 +10,7 @@ export const KINDS = {
   'manager-count': 'has an unsafe number of managers',
 
   'disk-short': 'is short of disk space',
+  'disk-hangs': 'has a disk that does not answer',
   'memory-short': 'is short of memory',
   'clock-wrong': 'has a wrong clock',
   'clocks-differ': 'has clocks that differ',

@@ -1,14 +1,10 @@
 // Judges the facts of one node: disk, kernel, certificates and networks. Pure.
-import { bytesText } from '../formats/amount_text.ts';
 import { checkSsh } from './access_checks.ts';
+import { checkDisks } from './disk_checks.ts';
 import type { HostPart } from './host_parts.ts';
 import type { CertificateLife, NodeFacts } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, SET_CLOCK, type Severity, spanText } from './finding.ts';
 
-const GIB = 1024 ** 3;
-/** Pulls stop at 256 MiB. A large disk is not short of room just because its free share is small. */
-const DISK = { criticalBytes: GIB / 2, warningShare: 0.1, plentyBytes: 50 * GIB };
-const FREE_INODES = { criticalShare: 0.01, warningShare: 0.1 };
 /** A node renews its certificate by 80 % of its life. */
 const OVERDUE_PART_OF_LIFE = 0.85;
 /** Notice for certificates that people must replace, ms. */
@@ -59,7 +55,7 @@ type Local = Omit<Finding, 'node'>;
 
 export function checkNode(node: string, facts: NodeFacts): readonly Finding[] {
   return [
-    ...checkDisk(facts),
+    ...checkDisks(facts),
     ...checkSettings(facts),
     ...checkSsh(facts.sshProblem),
     ...checkDnsHook(facts),
@@ -103,35 +99,6 @@ function checkDnsHook({ dnsHookProblem }: NodeFacts): readonly Local[] {
           command: 'skein info',
         },
       ];
-}
-
-function checkDisk({ disk: { bytes, freeBytes, inodes, freeInodes } }: NodeFacts): readonly Local[] {
-  const short = (free: number, critical: number, warning: number, text: string): readonly Local[] =>
-    free < Math.max(critical, warning)
-      ? [
-          {
-            kind: 'disk-short',
-            severity: free < critical ? 'critical' : 'warning',
-            check: 'disk',
-            problem: `The disk with skein's state has ${text} free.`,
-            command: 'skein system df --verbose; skein system prune',
-          },
-        ]
-      : [];
-  return [
-    ...short(
-      freeBytes,
-      DISK.criticalBytes,
-      Math.min(DISK.plentyBytes, bytes * DISK.warningShare),
-      `${bytesText(freeBytes)} of ${bytesText(bytes)}`,
-    ),
-    ...short(
-      freeInodes,
-      inodes * FREE_INODES.criticalShare,
-      inodes * FREE_INODES.warningShare,
-      `${freeInodes} of ${inodes} inodes`,
-    ),
-  ];
 }
 
 function checkCertificate({ kind, notBefore, notAfter }: CertificateLife, now: number): readonly Local[] {

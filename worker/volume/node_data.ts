@@ -181,7 +181,7 @@ async function folderId(path: string): Promise<string> {
 }
 
 /** Leaders refuse longer names. */
-function foldersOf(task: Task): readonly string[] {
+export function foldersOf(task: Task): readonly string[] {
   return dataUses(task)
     .filter(({ name, isWritten }) => isWritten && isFolder(name) && name.length <= MAX_VOLUME_NAME)
     .map(({ name }) => name);
@@ -195,7 +195,7 @@ function pluginFacts({ driver, options }: LocalVolume): Pick<NodeVolume, 'plugin
   return { plugin: driver, ...(digest !== undefined && { optionsDigest: digest }) };
 }
 
-function boundPath(volume: LocalVolume): string | undefined {
+export function boundPath(volume: LocalVolume): string | undefined {
   const { fileSystem } = planOf(volume);
   return fileSystem?.type === 'bind' ? fileSystem.device : undefined;
 }
