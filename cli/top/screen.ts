@@ -62,12 +62,10 @@ export function screenOf({ rows, findings, problem }: Reading, view: View, size:
   ];
 }
 
-/** At most `height` lines, worst first. */
+/** At most `height` lines, worst first. Notes are left to the doctor, because they would never leave the screen. */
 function findingsBlock(findings: FindingsReading, height: number): readonly Line[] {
-  const faults = findings.Findings.filter(isFault).length;
-  const lines = findingLines(findings).map(
-    (text, at): Line => ({ text, style: at < faults ? 'fault' : undefined }),
-  );
+  const faults = findings.Findings.filter(isFault);
+  const lines = findingLines({ Findings: faults }).map((text): Line => ({ text, style: 'fault' }));
   if (findings.Unknown !== '') {
     lines.unshift({ text: ` !${unknownText(findings)}`, style: 'fault' });
   }

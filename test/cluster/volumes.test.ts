@@ -327,7 +327,7 @@ describe('a plain volume', () => {
       'service ps --explain --format json plain',
       'events --since 5m --until 0s',
     ]) {
-      expect((await skein(line)).stdout, line).toMatch(advice);
+      await expect.poll(async () => (await skein(line)).stdout, { message: line }).toMatch(advice);
     }
     expect((await skein('volume release plain')).stderr).toMatch(/It stops plain\.1.*nothing was released/s);
     expect((await skein('volume release -f plain')).stdout).toContain('plain.1 starts without the data');

@@ -22,20 +22,21 @@ export interface FindingEntry {
   readonly problem: string;
   /** Of the page about its subject. Absent if there is none. */
   readonly route: readonly string[] | undefined;
-  /** `isLocal`: the command is for the shell of one node, and not for the manager that the page shows. */
-  readonly advice: readonly { readonly label: string; readonly command: string; readonly isLocal: boolean }[];
+  readonly advice: readonly { readonly label: string; readonly command: string }[];
 }
 
-export function entryOf(finding: FindingJson): FindingEntry {
+/** @param skein the words that reach the page's manager, such as `skein -H ssh://h1` */
+export function entryOf(finding: FindingJson, skein = 'skein'): FindingEntry {
   const { Title, Problem, Node, Command, Otherwise = [] } = finding;
+  const forManager = (command: string) => command.replace(/(?<=^|&& )skein(?= )/g, () => skein);
   return {
     health: severityOf(finding),
     title: Title,
     problem: Problem,
     route: routeOf(finding),
     advice: [
-      { label: runText(finding), command: Command, isLocal: Node !== '' },
-      ...Otherwise.map((command) => ({ label: 'Or run', command, isLocal: false })),
+      { label: runText(finding), command: Node === '' ? forManager(Command) : Command },
+      ...Otherwise.map((command) => ({ label: 'Or run', command: forManager(command) })),
     ],
   };
 }
@@ -49,7 +50,7 @@ function routeOf({ Subject: { Kind, Name }, Site }: FindingJson): FindingEntry['
     case 'service':
       return [Kind, Name];
     case 'stack':
-      return ['stack-logs', Name];
+      return ['stacks'];
     case 'domain':
       return ['domains'];
     default:

@@ -170,12 +170,17 @@ test.each([
 });
 
 test("an entry has the leader's title, and says where each command runs", () => {
-  expect(entryOf({ ...finding('critical', 'node', 'h1'), Otherwise: ['give up'] })).toMatchObject({
+  expect(
+    entryOf(
+      { ...finding('critical', 'node', 'h1'), Command: 'skein info', Otherwise: ['skein a && skein b'] },
+      'skein -H far',
+    ),
+  ).toMatchObject({
     title: 'h1 suffers',
     route: ['node', 'h1'],
     advice: [
-      { label: 'Run on h1', command: 'mend', isLocal: true },
-      { label: 'Or run', command: 'give up', isLocal: false },
+      { label: 'Run on h1', command: 'skein info' },
+      { label: 'Or run', command: 'skein -H far a && skein -H far b' },
     ],
   });
 });

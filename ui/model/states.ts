@@ -65,10 +65,10 @@ export function nodeHealth(node: NodeSummary, fault: Health | undefined): Health
 
 function nodeState(node: NodeSummary): Health {
   if (isLost(node) && node.State !== 'down') {
-    return { tone: 'idle', word: 'unreachable' };
+    return { tone: 'busy', word: 'unreachable' };
   }
   if (node.State !== 'ready') {
-    return { tone: 'idle', word: node.State };
+    return { tone: node.Availability === 'drain' ? 'idle' : 'busy', word: node.State };
   }
   if (node.Availability !== 'active') {
     return { tone: 'idle', word: node.Availability === 'drain' ? 'drained' : 'paused' };

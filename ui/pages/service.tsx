@@ -201,16 +201,17 @@ function UpdateProgress({ service }: OfService) {
   );
 }
 
+/** Tasks that ended in the same way share the row of the newest. */
 function Ends({ ends }: { readonly ends: readonly TaskSummary[] }) {
   const { names } = useWorld().cluster;
   return (
     <Section title="Last ends">
       <Table
-        rows={folded(ends, ({ State, ExitCode, Error: error }) => JSON.stringify([State, ExitCode, error]))}
+        rows={folded(ends, ({ State, ExitCode, Error: error }) => `${State} ${ExitCode || error}`)}
         atFirst={ENDS_AT_FIRST}
         empty="No task has ended."
         columns={[
-          ['Task', (task) => taskName(names, task)],
+          ['Task', (task) => taskName(names, task), 'prose'],
           ['Node', (task) => <NodeLink id={task.NodeID} />, 'extra'],
           ['Exit code', (task) => task.ExitCode ?? '–'],
           [

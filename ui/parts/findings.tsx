@@ -3,16 +3,20 @@ import { useState } from 'preact/hooks';
 import type { FindingJson } from '../../shared/api/findings.ts';
 import { isFault } from '../../shared/api/findings_reading.ts';
 import { href } from '../live/route.ts';
+import { useWorld } from '../live/world.ts';
 import { entryOf } from '../model/findings.ts';
 import { count } from '../model/words.ts';
-import { Command, CommandLine } from './command_line.tsx';
+import { Command } from './command_line.tsx';
 import { Status } from './marks.tsx';
 
 /** The rest of the page stays within reach. */
 const FAULTS_AT_FIRST = 5;
 const MORE_AT_ONCE = 50;
 
-/** Notes come on request, because they are no faults. Shows nothing without a finding. */
+/**
+ * Only the findings of the worst severity show their text at first, because the others often follow from them.
+ * Notes come on request, because they are no faults.
+ */
 export function Findings({ findings }: { readonly findings: readonly FindingJson[] }) {
   const [more, setMore] = useState(0);
   const faults = findings.filter(isFault).length;
@@ -22,7 +26,11 @@ export function Findings({ findings }: { readonly findings: readonly FindingJson
     <section class="card findings" aria-label="Findings">
       <ul>
         {shown.map((finding) => (
-          <Entry key={`${finding.Title} ${finding.Node} ${finding.Command}`} finding={finding} />
+          <Entry
+            key={`${finding.Title} ${finding.Node} ${finding.Command}`}
+            finding={finding}
+            isOpen={finding.Severity === findings[0]?.Severity}
+          />
         ))}
       </ul>
       {left > 0 && (
@@ -34,23 +42,23 @@ export function Findings({ findings }: { readonly findings: readonly FindingJson
   );
 }
 
-function Entry({ finding }: { readonly finding: FindingJson }) {
-  const { health, title, problem, route, advice } = entryOf(finding);
+function Entry({ finding, isOpen }: { readonly finding: FindingJson; readonly isOpen: boolean }) {
+  const { health, title, problem, route, advice } = entryOf(finding, useWorld().command);
+  const link = route && href(...route);
   return (
     <li class={health.tone}>
-      <p class="row">
-        <Status health={health} />
-        <b>{route === undefined ? title : <a href={href(...route)}>{title}</a>}</b>
-      </p>
-      <p>{problem}</p>
-      {advice.map(({ label, command, isLocal }) => (
-        <div key={command} class="row">
+      <details open={isOpen}>
+        <summary>
+          <Status health={health} /> <b>{title}</b>
+        </summary>
+        <p>
+          {problem} {link && link !== location.hash && <a href={link}>Show it</a>}
+        </p>
+      </details>
+      {advice.map(({ label, command }) => (
+        <div key={command} class="advice">
           <span class="muted small">{label}</span>
-          {!isLocal && command.startsWith('skein ') ? (
-            <CommandLine words={command.slice('skein '.length)} />
-          ) : (
-            <Command line={command} />
-          )}
+          <Command line={command} />
         </div>
       ))}
     </li>

@@ -77,7 +77,7 @@ export function ServiceLink({ id, text }: { readonly id: string; readonly text?:
 export function LongName({ name }: { readonly name: string }) {
   return (
     <span class="long-name">
-      <span>{name.slice(0, -KEPT_END_CHARACTERS)}</span>
+      {name.length > KEPT_END_CHARACTERS && <span>{name.slice(0, -KEPT_END_CHARACTERS)}</span>}
       <span>{name.slice(-KEPT_END_CHARACTERS)}</span>
     </span>
   );

@@ -56,7 +56,7 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
   );
   const first: readonly Column<TaskSummary>[] =
     of === 'node'
-      ? [['Task', (task) => <ServiceLink id={task.ServiceID} text={name(task)} />]]
+      ? [['Task', (task) => <ServiceLink id={task.ServiceID} text={name(task)} />, 'prose']]
       : [
           [
             'Task',
@@ -65,6 +65,7 @@ export function TaskTable({ tasks, of, chosenId }: TaskTableProps) {
                 {name(task)} {task.Outdated && <span class="tag">old</span>}
               </>
             ),
+            'prose',
           ],
           ['Node', (task) => <NodeLink id={task.NodeID} />],
         ];
