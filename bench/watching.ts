@@ -1,5 +1,5 @@
-// What watching costs an idle leader: the processor time of its two processes while nobody watches, with channels for
-// alerts, and with a reader that polls the findings besides.
+// What watching costs an idle leader: the processor time of its two processes with channels for alerts, with a reader
+// that polls the findings besides, and while nobody watches.
 // Build, then as root: node dist/bench/watching.js [--services 100] [--seconds 300] [--rounds 1]
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -13,12 +13,18 @@ import { spentMs } from './support/processes.ts';
 import { type Host, HOSTS, NETWORK, ThreeManagers } from './support/three_managers.ts';
 
 const START_LIMIT_MS = 300_000;
+/** The daemons clear up after the start of many containers. */
+const SETTLE_MS = 60_000;
 /** The first looks load and compile code. */
 const WARM_UP_MS = 10_000;
 const CHANNELS = ['webhook', 'heartbeat'];
 /** Between two reads of an open web page, ms. */
-const POLL_MS = 5_000;
-const PHASES = ['nobody watches', 'a webhook and a heartbeat', 'and a reader of the findings'];
+const POLL_MS = 3_000;
+const PHASES = [
+  ['nobody watches', 'unwatched'],
+  ['a webhook and a heartbeat', 'alerting'],
+  ['and a reader of the findings', 'polled'],
+] as const;
 
 const { values } = readOptions({
   options: {
@@ -35,6 +41,12 @@ const engine = cluster.engine();
 interface Shares {
   readonly skeind: number;
   readonly manager: number;
+}
+
+type Round = Readonly<Record<(typeof PHASES)[number][1], Shares>>;
+
+function totalOf({ skeind, manager }: Shares): number {
+  return skeind + manager;
 }
 
 /** @param beat runs every `POLL_MS` meanwhile, and gets the leader */
@@ -79,9 +91,9 @@ await cluster.run(async () => {
   await once(server.listen(0, host), 'listening');
   const Address = `http://${host}:${(server.address() as AddressInfo).port}/`;
   await startServices(Number(values.services));
-  const rounds: (readonly Shares[])[] = [];
+  await delay(SETTLE_MS);
+  const rounds: Round[] = [];
   for (let round = 0; round < Number(values.rounds); round += 1) {
-    const unwatched = await idleShares();
     for (const Type of CHANNELS) {
       await engine.call('POST', '/skein/alerts/channels', { Name: Type, Type, Address });
     }
@@ -90,18 +102,18 @@ await cluster.run(async () => {
     for (const name of CHANNELS) {
       await engine.call('DELETE', `/skein/alerts/channels/${name}`);
     }
-    rounds.push([unwatched, alerting, polled]);
+    // A process gets cheaper while V8 compiles it. So this comes last, and watching never looks cheaper than it is.
+    rounds.push({ alerting, polled, unwatched: await idleShares() });
   }
-  const rows = PHASES.map((phase, index) => {
-    const all = rounds.map((round) => round[index]).filter((shares) => shares !== undefined);
-    const column = (of: (shares: Shares) => number) => median(all.map(of)).toFixed(2);
+  const rows = PHASES.map(([name, phase]) => {
+    const column = (of: (round: Round) => number) => median(rounds.map(of)).toFixed(2);
     return [
-      phase,
-      column(({ skeind }) => skeind),
-      column(({ manager }) => manager),
-      column(({ skeind, manager }) => skeind + manager),
+      name,
+      column((round) => round[phase].skeind),
+      column((round) => round[phase].manager),
+      column((round) => totalOf(round[phase]) - totalOf(round.unwatched)),
     ];
   });
-  const head = ['an idle leader, % of a processor', 'skeind', 'manager', 'both'];
+  const head = ['an idle leader, % of a processor', 'skeind', 'manager', 'watching'];
   process.stdout.write(`${table([head, ...rows])}\n`);
 });
