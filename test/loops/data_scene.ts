@@ -189,7 +189,7 @@ export class DataScene extends OperatedLoops {
     }
   }
 
-  private async call(command: string, words: readonly string[]): Promise<unknown> {
+  protected async call(command: string, words: readonly string[]): Promise<unknown> {
     const values = (flag: string) => words.filter((_, index) => words[index - 1] === flag);
     const [node = ''] = values('--node');
     const names = node === '' ? words : words.slice(2);
