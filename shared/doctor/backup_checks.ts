@@ -128,7 +128,8 @@ function repairOf({ CorruptFiles = [], Repository, AppendOnly }: Target) {
   const canMove = CorruptFiles.length > 0 && Repository.startsWith('/');
   const folder = shellWord(Repository);
   const files = CorruptFiles.map((file) => `${file}*`);
-  const move = `(cd ${folder} && mkdir -p corrupt && mv ${files.join(' ')} corrupt) && `;
+  // The backup also runs if an earlier try has moved the files.
+  const move = `(cd ${folder} && mkdir -p corrupt && mv ${files.join(' ')} corrupt); `;
   const steps = [
     ...(files.length > 0
       ? [`Move ${files.join(', ')} out of ${canMove ? 'the way' : 'the repository on its server'}.`]
