@@ -9,7 +9,7 @@ import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
 import { DAY_MS, type Finding } from './finding.ts';
 import { checkClocks, checkPorts } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
-import { checkServices } from './service_checks.ts';
+import { judgeServices } from './service_checks.ts';
 import { checkFailedUpdates } from './stack_checks.ts';
 
 const GIB = 1024 ** 3;
@@ -177,7 +177,9 @@ it.each([
   const job = service({ id: 'j', spec: serviceSpec({ name: 'migrate', mode }) });
   const web = service({ id: 'w', spec: serviceSpec({ labels, mode: { kind: 'replicated', replicas: 0 } }) });
   const failed = task({ id: 't', serviceId: 'j', status: { ...task({ id: 't' }).status, state: 'failed' } });
-  expect(brief(checkServices([job, web], [failed], [], 0))).toBe(expected);
+  expect(brief(judgeServices([job, web], [failed], [], 0).flatMap(({ findings }) => findings))).toBe(
+    expected,
+  );
 });
 
 it.each([

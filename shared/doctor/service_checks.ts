@@ -65,10 +65,6 @@ export function judgeServices(
   });
 }
 
-export function checkServices(...inputs: Parameters<typeof judgeServices>): readonly Finding[] {
-  return judgeServices(...inputs).flatMap(({ findings }) => findings);
-}
-
 /** A crash loop shows in turn as each fault of replicas, so these share one identity. */
 function fault({ spec: { name } }: Service, problem: string, verb = 'ps --no-trunc'): Finding {
   return {

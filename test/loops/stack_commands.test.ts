@@ -1,6 +1,6 @@
 // Stopped services and one-off commands: the real control API and loops, with simulated agents on n1, n2 and n3.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { checkServices } from '../../shared/doctor/service_checks.ts';
+import { judgeServices } from '../../shared/doctor/service_checks.ts';
 import { countTasks } from '../../manager/control/calls/services.ts';
 import { hostnamesOf } from '../../manager/dispatcher/views/task_hostname.ts';
 import { copiesOf } from '../../manager/data/homes/records.ts';
@@ -63,7 +63,8 @@ describe('a stopped service', () => {
       const { view } = loops.store;
       expect(loops.tasks('web').map(({ status }) => status.state)).toEqual(Array(count).fill('shutdown'));
       expect(countTasks(view, loops.service('web'))).toMatchObject({ runningTasks: 0, desiredTasks: 0 });
-      expect(checkServices([loops.service('web')], loops.tasks('web'), [...view.all('node')], 0)).toEqual([]);
+      const [judged] = judgeServices([loops.service('web')], loops.tasks('web'), [...view.all('node')], 0);
+      expect(judged?.findings).toEqual([]);
       await start('web');
       await pass();
       expect(loops.running('web')).toHaveLength(count);

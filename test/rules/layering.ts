@@ -200,6 +200,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'manager/watch/alerts': [
     'shared',
+    'manager/access/warden.ts',
     'manager/certificates/bundle.ts',
     'manager/control',
     'manager/raft/api.ts',
