@@ -4,7 +4,7 @@ import { originAtHome } from '../../manager/data/homes/mirror_records.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { Mount } from '../../shared/model/container.ts';
-import { MIB, MIRROR_LABEL } from '../../shared/model/volumes/mirror.ts';
+import { MIB, MIRROR_LABEL, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
 import { commandsIn, using } from '../loops/data_scene.ts';
 import { containerSpec, NO_META, taskSpec } from '../support/objects.ts';
@@ -31,7 +31,7 @@ async function savedDatabase(scene: WatchedScene): Promise<void> {
 }
 
 function mounting(volume: Partial<Mount['volume']>) {
-  const mount = { type: 'volume', source: 'data', target: '/0', readOnly: false };
+  const mount = { type: 'volume', source: 'data', target: '/0', readOnly: false } as const;
   const mounts = [{ ...mount, volume: { noCopy: false, labels: {}, ...volume } }];
   return { ...using([]), task: taskSpec({ container: containerSpec({ mounts }) }) };
 }
@@ -112,7 +112,12 @@ export const DATA_ROWS: Rows = {
       await scene.store.update((tx) => {
         const sites = { home: siteOf(tx, 'n1'), mirror: siteOf(tx, 'n2'), former: [] };
         const numbers = { sizeBytes: 128 * MIB, number: 1, epoch: 1, copy: 1, changedAt: 0 };
-        const made = {
+        const made: Mirror = {
+          state: 'unknown',
+          isLabelled: false,
+          isNew: false,
+          wasCurrent: true,
+          needsFullCopy: false,
           id: 'm',
           meta: NO_META,
           names: ['data'],
@@ -122,7 +127,7 @@ export const DATA_ROWS: Rows = {
           ...numbers,
         };
         const held = [{ name: 'data', origin: originAtHome(tx, made, 'data') ?? '' }];
-        tx.create('mirror', { ...made, held, state: 'unknown' });
+        tx.create('mirror', { ...made, held });
       });
     },
     title: 'critical: data data has trouble with a mirror',

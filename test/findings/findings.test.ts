@@ -72,7 +72,9 @@ it.each(Object.entries(ROWS))('%s is told in each place, and its advice ends it'
 // No leader can list this one, so only the node's own doctor shows it.
 it('node-cut-off is told by the doctor of a locked manager, until it is unlocked', async () => {
   const node = { state: 'locked', standing: () => undefined, status: () => ({ state: node.state }) };
-  const doctor = Object.assign(new Doctor({ node }, {}), { facts: async () => soundFacts(0) });
+  const doctor = Object.assign(Reflect.construct(Doctor, [{ node }, {}]), {
+    facts: async () => soundFacts(0),
+  });
   const text = doctorText(await doctor.report(CONTEXT.signal));
   expect(text).toContain(`node ${hostname()} cannot reach the leader`);
   expect(text).toContain('Run there: skein swarm unlock');

@@ -18,6 +18,7 @@ import type { Node } from '../../shared/model/node.ts';
 import type { LoneImage } from '../../shared/protocol/images.ts';
 import { checkUsage, DataScene } from '../loops/data_scene.ts';
 import { CONTEXT } from '../loops/operated.ts';
+import { taskSpec } from '../support/objects.ts';
 import { soundFacts } from '../support/sound_facts.ts';
 
 /** These show the cause, or act on a host. The row then says what happens there. */
@@ -55,7 +56,6 @@ export class WatchedScene extends DataScene {
   });
   readonly alerts = new AlertCalls({
     store: this.store,
-    clock: this.clock,
     raft: { readBarrier: async () => undefined },
     send: this.send,
   });
@@ -94,7 +94,12 @@ export class WatchedScene extends DataScene {
     return this.editNode(id, ({ spec }) => ({
       role: 'manager',
       spec: { ...spec, desiredRole: 'manager' },
-      managerStatus: { raftId: id, address: `${id}:2377`, leader: id === 'n1', reachability },
+      managerStatus: {
+        raftId: Number(id.slice(1)),
+        address: `${id}:2377`,
+        leader: id === 'n1',
+        reachability,
+      },
     }));
   }
 
@@ -164,7 +169,7 @@ export class WatchedScene extends DataScene {
       case '--domain-rm':
         return this.change(name, { labels: {} });
       case '--reserve-memory':
-        return this.change(name, { task: { ...task, resources: undefined } });
+        return this.change(name, { task: taskSpec() });
       default:
         return undefined;
     }
