@@ -20,13 +20,18 @@ export function isFault({ Severity }: FindingJson): boolean {
   return Severity !== 'note';
 }
 
+/** False too while a node has not told the leader its facts, because its disk may be full. */
+export function isWhole({ Findings, Unknown }: FindingsReading): boolean {
+  return Unknown === '' && !Findings.some(({ Kind }) => Kind === 'node-unexamined');
+}
+
 /** `no faults`, `3 faults` or `faults not known` */
-export function verdictOf({ Findings, Unknown }: FindingsReading): string {
-  const { length } = Findings.filter(isFault);
+export function verdictOf(reading: FindingsReading): string {
+  const { length } = reading.Findings.filter(isFault);
   if (length > 0) {
     return counted(length, 'fault');
   }
-  return Unknown === '' ? 'no faults' : 'faults not known';
+  return isWhole(reading) ? 'no faults' : 'faults not known';
 }
 
 /** A finding names a node by its id where the name is not enough, because two nodes may share one. */

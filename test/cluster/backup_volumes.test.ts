@@ -146,7 +146,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     await page.getByRole('link', { name: 'Services', exact: true }).click();
     await page.getByText('backup failed').waitFor();
     await page.getByRole('link', { name: 'db', exact: true }).click();
-    await page.getByText('unreadable file').waitFor();
+    await page.getByText('unreadable file').last().waitFor();
     await page.close();
   });
 
@@ -161,7 +161,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     await page.getByRole('link', { name: 'Services', exact: true }).click();
     await page.getByText('data left out').waitFor();
     await page.getByRole('link', { name: 'each', exact: true }).click();
-    await page.getByText('because a global service writes it').waitFor();
+    await page.getByText('because a global service writes it').last().waitFor();
     await page.close();
   });
 

@@ -87,7 +87,7 @@ describe('the web page', () => {
       .filter({ hasText: 'picky' })
       .first();
     await entry.waitFor();
-    const { Findings }: FindingList = JSON.parse((await skein('doctor --format json')).stdout);
+    const { Findings } = (await cluster.on('h2').call('POST', '/skein/doctor')) as FindingList;
     const { Title, Command } =
       Findings.find(({ Subject }) => Subject.Name === 'picky') ?? expect.fail('no finding');
     await entry.getByText(Title, { exact: true }).waitFor();
@@ -213,7 +213,7 @@ describe('the web page', () => {
     await page.getByRole('region', { name: 'Update' }).getByText('non-zero exit (37)').waitFor();
     await page.getByRole('cell', { name: '37', exact: true }).first().waitFor();
     await page.locator('.log').getByText('no such table').waitFor();
-    expect(await page.locator('.log p').count()).toBe(1);
+    await expect.poll(() => page.locator('.log p').count()).toBe(1);
     await act('Roll back', 'skein service rollback web');
     await see('completed its rollback');
     await see('3 of 3 running');

@@ -6,6 +6,7 @@ import {
   isAboutNode,
   isAboutService,
   isFault,
+  isWhole,
   runText,
   verdictOf,
 } from '../../shared/api/findings_reading.ts';
@@ -69,7 +70,7 @@ export function worstOf(findings: readonly FindingJson[]): Health | undefined {
 }
 
 export function verdictHealth(reading: FindingsReading): Health {
-  const calm = reading.Unknown === '' ? 'good' : 'warn';
+  const calm = isWhole(reading) ? 'good' : 'warn';
   return { tone: worstOf(reading.Findings)?.tone ?? calm, word: verdictOf(reading) };
 }
 

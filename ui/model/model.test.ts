@@ -78,7 +78,7 @@ test.each<[string, Partial<ServiceSummary>, Partial<TaskSummary>[]]>([
   ['stopped', { Wanted: 0, Running: 0 }, []],
   ['stopped', { Stopped: true, Mode: 'replicated-job' }, [{ State: 'failed' }]],
   ['failed', { Wanted: 1, Running: 0 }, [{ State: 'failed' }]],
-  ['complete', { Wanted: 1, Running: 0, MayEnd: true }, [{ State: 'complete' }]],
+  ['complete', { Wanted: 1, Running: 0 }, [{ State: 'complete' }]],
   ['starting', {}, [{ State: 'failed' }, {}, { Slot: 2, State: 'preparing' }]],
   ['update stopped', { Running: 2, Update: { State: 'paused', Message: '' } }, []],
   ['working', { Mode: 'global-job' }, [{ DesiredState: 'complete' }]],
@@ -164,6 +164,7 @@ test('a domain without a replica is red with a finding, and amber while it start
 test.each([
   ['good', 'no faults', [finding('note', 'cluster', '')], ''],
   ['warn', 'faults not known', [], 'no leader'],
+  ['warn', 'faults not known', [{ ...finding('note', 'node', 'h1'), Kind: 'node-unexamined' }], ''],
   ['bad', '2 faults', [finding('critical', 'node', 'h1'), finding('warning', 'data', 'db')], ''],
 ])('the map says in the tone %s: %s', (tone, word, Findings, Unknown) => {
   expect(verdictHealth({ Findings, Unknown })).toEqual({ tone, word });
