@@ -9,6 +9,7 @@ import {
 } from '../../shared/api/backups.ts';
 import type { ServiceSummary } from '../../shared/api/overview.ts';
 import { useNow } from '../live/clock.ts';
+import { useWorld } from '../live/world.ts';
 import type { Health } from '../model/states.ts';
 import { Section, Table } from './layout.tsx';
 import { Age, Status } from './marks.tsx';
@@ -16,11 +17,14 @@ import { Age, Status } from './marks.tsx';
 /** A backup grows old without any news from the cluster. */
 const REDRAW_MS = 5_000;
 
+const REPOSITORY_FAULTS = ['backup-damaged', 'restore-failed'];
+
 const HEALTH = {
   failed: { tone: 'bad', word: 'backup failed' },
   old: { tone: 'bad', word: 'backup old' },
   none: { tone: 'idle', word: 'no backup' },
   good: { tone: 'good', word: 'backed up' },
+  doubtful: { tone: 'bad', word: 'may not restore' },
   excluded: { tone: 'idle', word: 'left out' },
   lacking: { tone: 'idle', word: 'data left out' },
 } as const satisfies Record<string, Health>;
@@ -48,8 +52,11 @@ export function BackupMark({ service }: { readonly service: ServiceSummary }) {
 
 export function BackupTable({ service }: { readonly service: ServiceSummary }) {
   const now = useNow(REDRAW_MS);
+  const damage = useWorld().reading.Findings.find(
+    ({ Kind, Severity }) => REPOSITORY_FAULTS.includes(Kind) && Severity === 'critical',
+  );
   const rows = [
-    ...(service.Backups ?? []).map((data) => homeRow(data, now)),
+    ...(service.Backups ?? []).map((data) => homeRow(data, now, damage?.Problem)),
     ...(service.LeftOut ?? []).map(leftOutRow),
   ];
   return rows.length === 0 ? null : (
@@ -69,14 +76,17 @@ export function BackupTable({ service }: { readonly service: ServiceSummary }) {
   );
 }
 
-function homeRow(data: DataBackup, now: number) {
+/** @param damage the leader's finding about the repository. A backup that was saved well may be lost there */
+function homeRow(data: DataBackup, now: number, damage: string | undefined) {
+  const health = healthOf(data, now);
+  const isDoubtful = health === HEALTH.good && damage !== undefined;
   return {
     ID: `${data.Node} ${data.Name}`,
     name: data.Name,
     nodes: data.Node,
-    health: healthOf(data, now),
+    health: isDoubtful ? HEALTH.doubtful : health,
     goodAt: data.GoodAt,
-    detail: data.Method !== 'excluded' && data.Error,
+    detail: isDoubtful ? damage : data.Method !== 'excluded' && data.Error,
   };
 }
 
