@@ -53,7 +53,7 @@ it('pages of errors give a line or two, with their cause', () => {
   );
   const { message } = resticFailure([...lines, 'Fatal: There were 40 errors']);
   expect(message).toMatch(/no space left on device Fatal: There were 40 errors$/);
-  expect(message.length).toBeLessThan(340);
+  expect(message.length).toBeLessThan(350);
 });
 
 it.each([

@@ -4,8 +4,8 @@ import type { SkeinError } from '../../shared/errors.ts';
 import { backupFailed, repositoryClosed, repositoryLocked } from './errors.ts';
 
 const SHOWN_LINES = 4;
-/** A failed restore has a long line for each file, and they all say the same. */
-const SHOWN_LENGTH = { line: 200, all: 320 };
+/** Of a long line. Its cause stands at the end, behind paths and ids. */
+const SHOWN = { beginning: 80, end: 220 };
 const PREFIX = 'restic: ';
 /** restic 0.17 and later retry a wrong login, certificate or bucket for a quarter of an hour. */
 const MAX_RETRIES = 3;
@@ -75,18 +75,16 @@ export function isHopeless(lines: readonly string[]): boolean {
 export function reasonOf(lines: readonly string[]): string {
   const all = lines.map((line) => plainText(line).replace(RETRY, '').trim()).filter((line) => line !== '');
   const parts = [...new Set(all.flatMap((line) => line.split(/\s*\n\s*/)))];
-  const last = parts.slice(-SHOWN_LINES).map(shortLine);
-  while (last.length > 2 && last.join(' ').length > SHOWN_LENGTH.all) {
-    last.shift();
-  }
+  // A failed restore has a line for each file, and they all end with the same cause.
+  const byCause = new Map(parts.map((line) => [line.split(': ').at(-1), line]));
+  const last = [...byCause.values()].slice(-SHOWN_LINES).map(shortLine);
   return [...new Set([...parts.filter(isLockLine).slice(-1).map(shortLine), ...last])].join(' ');
 }
 
-/** The cause stands at the end of a line, behind paths and ids. */
 function shortLine(line: string): string {
   const text = line.trim().replace(/\b([\da-f]{8})[\da-f]{56}\b/g, '$1');
-  const half = SHOWN_LENGTH.line / 2;
-  return text.length <= SHOWN_LENGTH.line ? text : `${text.slice(0, half)}…${text.slice(-half)}`;
+  const isShort = text.length <= SHOWN.beginning + SHOWN.end;
+  return isShort ? text : `${text.slice(0, SHOWN.beginning)}…${text.slice(-SHOWN.end)}`;
 }
 
 /** @param lines its standard error, without secrets */
