@@ -85,8 +85,8 @@ function grouped(findings: readonly FindingJson[]): readonly Block[] {
     const key = JSON.stringify([Severity, Check, Problem, Command, Otherwise]);
     const block = blocks.get(key) ?? { finding, nodes: new Set(), titles: new Set() };
     block.nodes.add(finding.Node);
-    // A daemon before 1.3.0 sends no title.
-    if (finding.Title) {
+    // A daemon before 1.3.0 sends no title, and the text about a site begins with it.
+    if (finding.Title && !Problem.startsWith(finding.Title)) {
       block.titles.add(finding.Title);
     }
     blocks.set(key, block);
