@@ -167,8 +167,10 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
 
   // The project's folder is renamed, and so the stack and all its volumes.
   const isAfterRemoval = holder === undefined && cameAt >= endedAt;
-  // Many applications have a `db` with `data`, or a plain Redis. Only variables, such as a password, tell one from another.
-  const hasSameSettings = spec.task.container.env.length > 0 && settingsOf(spec) === lastUse.settings;
+  // Many applications have a `db` with `data`, or a plain Redis. Only variables or a command tell one from another.
+  const { env, command, args } = spec.task.container;
+  const hasSettings = env.length + command.length + args.length > 0;
+  const hasSameSettings = hasSettings && settingsOf(spec) === lastUse.settings;
   const isSameFile = hasSameKeys(data, service, mount) && !mount.isOfImage && hasSameSettings;
   const isRenamedStack = isAfterRemoval && isSameFile;
   return isRenamedStack ? departure({ kind: 'volume', name: mount.name }, true) : undefined;
