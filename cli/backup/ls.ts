@@ -36,7 +36,7 @@ export const command = defineCommand({
       ...backup,
       Created: new Date(backup.Time).toISOString().replace(/\.\d+/, ''),
       Cluster: printable(shortId(backup.ClusterID)),
-      State: backup.Complete ? 'complete' : 'incomplete',
+      State: backup.Damaged ? 'damaged' : backup.Complete ? 'complete' : 'incomplete',
       Names: truncateText(printable(backup.Data.join(',')), NAMES_WIDTH),
     }));
     printList(context.stdout, COLUMNS, flags, rows);

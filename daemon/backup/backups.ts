@@ -19,7 +19,7 @@ import { NodeBackups, type NodeBackupsDependencies } from '../../worker/backup/n
 import { isBackupDue } from '../../shared/schedule/backup_time.ts';
 import { lastOfEarlierGenerations } from '../../worker/backup/retention.ts';
 import type { Followed } from '../api/remote/follow_node.ts';
-import { madeOf, type Moment } from './choose.ts';
+import { idOf, madeOf, type Moment } from './choose.ts';
 import { contextOf, requestJournal } from './journal.ts';
 import { type Dump, readDump } from './read_dump.ts';
 import { contentsOf, isSamePlace, openKnown, openOrCreate } from './repository.ts';
@@ -121,11 +121,13 @@ export class Backups implements Startable {
   }
 
   async list(followed: Followed): Promise<readonly ListedBackup[]> {
-    const { restic } = await this.runOf(followed);
+    const { restic, backups: settings } = await this.runOf(followed);
     const backups = readBackups(await restic.snapshots(followed.signal));
+    const damaged = settings.check?.damagedBackups ?? [];
     const earlier = lastOfEarlierGenerations(backups);
     return backups.map((backup) => ({
       ...listed(madeOf(backup)),
+      ...(damaged.includes(idOf(backup)) && { Damaged: true }),
       LastOf: earlier.filter((last) => last.backup === backup).map(({ name }) => name),
     }));
   }

@@ -129,6 +129,8 @@ export interface ListedBackup {
   readonly Images: number;
   /** The data of which it has an earlier generation that no later backup has. Only in lists. */
   readonly LastOf?: readonly string[];
+  /** It has lost data for good. Only in lists. */
+  readonly Damaged?: true;
 }
 
 /** The result of a call with `Detach`. Earlier releases ignore that field, and answer when the work has ended. */

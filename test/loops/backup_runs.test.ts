@@ -415,6 +415,7 @@ it('a damaged repository is critical until a backup has saved all anew, and no d
     ['critical backup-damaged: skein backup now'],
   ]);
   expect(status().Cluster?.GoodAt).toBe(first.time);
+  expect(status().Data.map(({ GoodAt }) => GoodAt)).toEqual([first.time, first.time]);
 
   const damaged = kept().map(({ snapshotId }) => snapshotId);
   lacking = snapshots.map(({ id }) => id);

@@ -64,7 +64,10 @@ export async function changeBackups(store: Writer, change: BackupChange, series:
   await putOutcomes(store, homes, ({ name, nodeId }, copy) => {
     const home = { nodeId, marks: lineageOf(copy).map(markText), backup: copy.backup ?? NO_OUTCOME };
     const last = lastSaved(home, { times: contents.times, data: byName.get(name) ?? [] });
-    return withLastGood(isSame ? copy.backup : undefined, last, schedule);
+    // The repository also lists a backup that has failed its check. The one before it stays the last good one.
+    const { goodAt, error } = home.backup;
+    const hasFailedSince = isSame && error !== '' && last.time > goodAt && contents.times.includes(goodAt);
+    return hasFailedSince ? home.backup : withLastGood(isSame ? copy.backup : undefined, last, schedule);
   });
 }
 
