@@ -132,11 +132,18 @@ export function isSameStart(first: Program, second: Program, entrypointWords: nu
   return next === undefined || next.startsWith('-') || !takesCommand;
 }
 
-/** Undefined unless `whole` begins with `start`. The script of `sh -c` counts word by word. */
+/** `sh start.sh` and `sh -c start.sh` run what `start.sh` runs. The script of `sh -c` counts word by word. */
+function withoutShell(words: readonly string[]): readonly string[] {
+  const all = words.join(' ').trim().split(/\s+/);
+  const shellAt = all.findIndex((word) => SHELL.test(lastPart(word)));
+  const scriptAt = all.findIndex((word, at) => at > shellAt && !word.startsWith('-') && word !== 'exec');
+  return shellAt < 0 || scriptAt < 0 ? all : all.toSpliced(shellAt, scriptAt - shellAt);
+}
+
+/** Undefined unless `whole` begins with `start`. */
 function wordsAfter(start: readonly string[], whole: readonly string[]): readonly string[] | undefined {
-  const split = (words: readonly string[]) => words.join(' ').trim().split(/\s+/);
-  const begin = split(start);
-  const all = split(whole);
+  const begin = withoutShell(start);
+  const all = withoutShell(whole);
   return begin.every((word, at) => word === all[at]) ? all.slice(begin.length) : undefined;
 }
 
