@@ -27,7 +27,7 @@ import { checkSharing } from './sharing_checks.ts';
 import { judgeServices } from './service_checks.ts';
 import { checkSites } from './site_checks.ts';
 import type { Release } from '../model/stack.ts';
-import { checkFailedUpdates, checkStacks, stacksToRollBack } from './stack_checks.ts';
+import { checkFailedUpdates, checkStacks, withWayBack } from './stack_checks.ts';
 import { checkTraefik } from './traefik_check.ts';
 import type { BackupStatus } from '../api/backups.ts';
 import { checkDates, inStoreTime } from './clock_checks.ts';
@@ -70,8 +70,8 @@ export function nameOf({ id, description }: Node): string {
 export function checkCluster(cluster: ClusterState, now: number): readonly Finding[] {
   const { nodes, domains = NO_DOMAINS, releases = [], timeOfDay = now } = cluster;
   const { services, tasks } = inStoreTime(cluster, { now, timeOfDay });
-  const judged = judgeServices(services, tasks, nodes, now, cluster.copies);
-  const sites = checkSites({ judged, domains, nodes, stacksToRollBack: stacksToRollBack(releases), now });
+  const judged = withWayBack(judgeServices(services, tasks, nodes, now, cluster.copies), releases);
+  const sites = checkSites({ judged, domains, nodes, now });
   return [
     ...sites,
     ...checkManagers(cluster),
@@ -87,7 +87,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkLoneImages(cluster.loneImages ?? []),
     ...judged.flatMap(({ findings }) => findings),
     ...cluster.services.flatMap(checkTraefik),
-    ...checkStacks(releases),
+    ...checkStacks(releases, judged),
     ...checkFailedUpdates(cluster.services, releases),
     ...(cluster.channels === undefined ? [] : checkChannels(cluster.channels, timeOfDay)),
     ...checkGrants(cluster.grants ?? [], timeOfDay),

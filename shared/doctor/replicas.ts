@@ -4,6 +4,7 @@ import { DEFAULT_STOP_GRACE_MS } from '../model/container.ts';
 import { same } from '../model/same.ts';
 import { CONTAINER_LOST, type ContainerTask, isTerminal, PASSING_WAIT, slotOf } from '../model/task.ts';
 import { WAITS_FOR_DATA } from '../model/volumes/volume.ts';
+import { shellWord } from '../text.ts';
 
 /** Time for a pull and a start, beyond the delays that the spec asks for, ms. */
 const START_MS = 5 * 60_000;
@@ -74,14 +75,19 @@ export function isOverdue(task: ContainerTask, now: number): boolean {
 }
 
 /** True while the replica crashes again and again, also while it runs in between. */
-export function isLooping(
+export function isLooping(replica: Replica, isCrash: (task: ContainerTask) => boolean, now: number): boolean {
+  return loopMsOf(replica, isCrash, now) !== undefined;
+}
+
+/** The time between its crashes. Undefined unless it is in a loop now. */
+export function loopMsOf(
   { current, past }: Replica,
   isCrash: (task: ContainerTask) => boolean,
   now: number,
-): boolean {
+): number | undefined {
   const [last] = past;
   if (last === undefined) {
-    return false;
+    return undefined;
   }
   // Somebody has deployed a repair since, so the crashes were those of another program.
   const isMended = current.some(
@@ -90,7 +96,8 @@ export function isLooping(
   const firstSound = past.findIndex((task) => !isCrash(task) || wasLostInReboot(task));
   const crashes = (firstSound < 0 ? past : past.slice(0, firstSound)).map(endOf);
   const rhythmMs = rhythmOf(crashes);
-  return !isMended && rhythmMs !== undefined && now - endOf(last) < Math.max(LEAST_CALM_MS, 2 * rhythmMs);
+  const isCalm = now - endOf(last) >= Math.max(LEAST_CALM_MS, 2 * (rhythmMs ?? 0));
+  return isMended || isCalm ? undefined : rhythmMs;
 }
 
 /** The longest of the last pauses between crashes. Undefined if they are no loop. @param crashes newest first */
@@ -108,5 +115,16 @@ function rhythmOf(crashes: readonly number[]): number | undefined {
 export function reasonOf({ status }: ContainerTask): string {
   const silent =
     status.state === 'complete' ? 'the program ends with 0, but should keep running' : 'a task failed';
-  return status.error || silent;
+  const reason = status.error || silent;
+  return status.unhealthy ? `its health check fails, so skein stops it (${reason})` : reason;
+}
+
+/** The task's log has nothing of its health check. Its error has the check's last line, and its spec the command. */
+export function healthCommand(service: string, { spec }: ContainerTask): string {
+  const name = shellWord(service);
+  const output = `skein service ps --no-trunc ${name}`;
+  const isOfImage = (spec.container.healthcheck?.test.length ?? 0) === 0;
+  return isOfImage
+    ? output
+    : `${output}; skein service inspect --format '{{json .Spec.TaskTemplate.ContainerSpec.Healthcheck.Test}}' ${name}`;
 }

@@ -1,11 +1,12 @@
 // The checks of services, schedules and sites, on the tasks of one service.
 import { expect, test } from 'vitest';
-import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
+import { containerSpec, node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
 import type { DomainList, ListedDomain } from '../api/domain_list.ts';
 import { STOPPED_LABEL } from '../api/stack_labels.ts';
-import { DEPENDS_ON_LABEL } from '../model/dependency.ts';
+import { DEPENDS_ON_LABEL, STACK_LABEL } from '../model/dependency.ts';
 import type { Service, ServiceSpec } from '../model/service.ts';
 import type { JobRun } from '../model/service_progress.ts';
+import type { Release } from '../model/stack.ts';
 import {
   CONTAINER_LOST,
   type ContainerTask,
@@ -167,6 +168,71 @@ test.each<[string, string, Partial<ServiceSpec>, ContainerTask[]]>([
   expect(ofSites([web({ ...spec, ...PUBLISHED })], tasks)).toEqual(
     down('port 8080 is down', 'port 8080 is down'),
   );
+});
+
+test('a slow crash loop says how often it repeats, and advises the log', () => {
+  expect(found([web({})], [...crashes(199, 99), since(94, 'running')])).toMatchObject([
+    { problem: expect.stringContaining('That repeats about every 100 seconds.'), command: LOGS },
+  ]);
+});
+
+test('a site that its health check stops says so, and no advice is the log or the placement', () => {
+  const stopped = since(60, 'failed', { error: 'unhealthy container: no db', unhealthy: true });
+  const next = since(30, 'starting', { error: 'health check has not passed yet' });
+  const findings = found([web(PUBLISHED)], [stopped, next]);
+  expect(findings[0]?.problem).toContain(
+    'its health check fails, so skein stops it (unhealthy container: no db)',
+  );
+  expect(findings.map(({ command }) => command)).toEqual(Array(3).fill('skein service ps --no-trunc web'));
+});
+
+test.each([
+  [590, []],
+  [1_000, ['site-down', 'service-fault']],
+])('a site with a start period of ten minutes has after %i seconds the findings %j', (seconds, kinds) => {
+  const healthcheck = {
+    test: ['CMD', 'check'],
+    intervalMs: 0,
+    timeoutMs: 0,
+    retries: 0,
+    startPeriodMs: 600_000,
+    startIntervalMs: 0,
+  };
+  const slow = {
+    ...since(seconds, 'starting'),
+    spec: taskSpec({ container: containerSpec({ healthcheck }) }),
+  };
+  expect(found([web({})], [slow], listed(0)).map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test.each<[string, Release['state'][], 'paused' | 'updating', string[]]>([
+  ['a release', ['failed', 'deployed'], 'paused', ['skein stack rollback shop']],
+  ['a release that ran out of time', ['failed', 'deployed'], 'updating', ['skein stack rollback shop']],
+  ['an update by hand', ['deployed'], 'paused', ['skein service rollback web']],
+  [
+    'a stack that never worked',
+    ['failed', 'failed'],
+    'paused',
+    [LOGS, 'skein stack logs shop', 'skein service ps --no-trunc web'],
+  ],
+])('the findings of %s agree on the way out', (_what, states, state, commands) => {
+  const spec = { ...PUBLISHED, labels: { [STACK_LABEL]: 'shop' } };
+  const releases = states.map((one, index) => ({
+    id: `r${index}`,
+    meta: { version: 1, createdAt: 0, updatedAt: 0 },
+    stack: 'shop',
+    number: states.length - index,
+    state: one,
+    cause: '',
+    changes: '',
+    author: '',
+    origin: { folder: '', repository: '', commit: '', isModified: false },
+    images: [],
+    operationId: '',
+  }));
+  const services = [web(spec, { updateStatus: { state, message: 'update paused' } })];
+  const findings = checkCluster({ nodes: [node({ id: 'h1' })], services, tasks: crashes(6), releases }, NOW);
+  expect([...new Set(findings.map(({ command }) => command))]).toEqual(commands);
 });
 
 test('a site that waits for a broken dependency is down', () => {

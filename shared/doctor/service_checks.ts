@@ -9,14 +9,16 @@ import { wantedReplicas } from '../model/wanted_replicas.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import { shellWord } from '../text.ts';
 import { globalWait, waitCommands } from './data_checks.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, spanText } from './finding.ts';
 import {
   endOf,
   hasFailed,
+  healthCommand,
   isHindered,
   isLooping,
   isOverdue,
   isRunning,
+  loopMsOf,
   type Replica,
   reasonOf,
   replicasOf,
@@ -30,6 +32,8 @@ export interface JudgedService {
   readonly replicas: readonly Replica[];
   /** The most telling one comes first. */
   readonly findings: readonly Finding[];
+  /** The command that undoes its failed update. `withWayBack` sets it. */
+  readonly wayBack?: string;
 }
 
 export function judgeServices(
@@ -123,11 +127,9 @@ function checkCurrent(service: Service, current: readonly ContainerTask[], now: 
   return [
     ...stuck.slice(0, 1).map(({ status }) => {
       const reason = status.error || `its start does not end, and is at the step "${status.state}"`;
-      return fault(
-        service,
-        `${name} has ${counted(stuck.length, 'task')} waiting: ${reason}.`,
-        'ps --explain',
-      );
+      // A task that starts has its node, so there is no placement to explain.
+      const verb = status.state === 'starting' ? undefined : 'ps --explain';
+      return fault(service, `${name} has ${counted(stuck.length, 'task')} waiting: ${reason}.`, verb);
     }),
     ...unhealthy
       .slice(0, 1)
@@ -171,13 +173,20 @@ function checkEnds(
     return isJob(spec.mode) ? endOf(last) === newestEnd : running.length < wanted;
   };
   const ends = replicas
-    .flatMap((replica) => replica.past.slice(0, 1).filter((last) => isFailing(replica, last)))
-    .sort((a, b) => endOf(b) - endOf(a));
-  return ends
-    .slice(0, 1)
-    .map((task) =>
-      fault(service, `${spec.name} has ${counted(ends.length, 'failing replica')}: ${reasonOf(task)}.`),
-    );
+    .flatMap((replica) => replica.past.slice(0, 1).map((last) => ({ replica, last })))
+    .filter(({ replica, last }) => isFailing(replica, last))
+    .sort((a, b) => endOf(b.last) - endOf(a.last));
+  return ends.slice(0, 1).map(({ replica, last }) => {
+    const loopMs = loopMsOf(replica, isCrash, now);
+    const rhythm =
+      loopMs === undefined ? '' : ` That repeats about every ${spanText(Math.max(loopMs, 2_000))}.`;
+    const problem = `${spec.name} has ${counted(ends.length, 'failing replica')}: ${reasonOf(last)}.${rhythm}`;
+    if (last.status.unhealthy) {
+      return { ...fault(service, problem), command: healthCommand(spec.name, last) };
+    }
+    const hasLog = loopMs !== undefined && last.status.state !== 'rejected';
+    return fault(service, problem, hasLog ? 'logs --tail 20' : undefined);
+  });
 }
 
 /** An update leaves replicas without a task for a moment. */

@@ -5,7 +5,7 @@ import { isOneOff } from '../api/one_off.ts';
 import { isStoppedByUser } from '../api/stack_labels.ts';
 import { namesText } from '../formats/amount_text.ts';
 import type { Subject } from '../model/alert.ts';
-import { dependenciesOf, STACK_LABEL } from '../model/dependency.ts';
+import { dependenciesOf } from '../model/dependency.ts';
 import { isJob } from '../model/job.ts';
 import { isUp, type Node } from '../model/node.ts';
 import type { Service } from '../model/service.ts';
@@ -16,6 +16,7 @@ import { type Finding, READ_LOG, START_DAEMON } from './finding.ts';
 import {
   endOf,
   hasFailed,
+  healthCommand,
   isHindered,
   isLooping,
   isOverdue,
@@ -40,8 +41,6 @@ export interface SiteScene {
   readonly judged: readonly JudgedService[];
   readonly domains: DomainList;
   readonly nodes: readonly Node[];
-  /** The stacks whose last release has failed, and that have a good one before it. */
-  readonly stacksToRollBack: ReadonlySet<string>;
   readonly now: number;
 }
 
@@ -49,8 +48,7 @@ export interface SiteScene {
 type Cause = Pick<Finding, 'problem' | 'command'> & Partial<Pick<Finding, 'node' | 'otherwise'>>;
 
 /** Gives one finding for a service, which names all its domains and ports that are down. */
-export function checkSites(scene: SiteScene): readonly Finding[] {
-  const { judged, domains, nodes, now } = scene;
+export function checkSites({ judged, domains, nodes, now }: SiteScene): readonly Finding[] {
   const domainsByService = routedDomains(domains);
   const byName = new Map(judged.map((one) => [one.service.spec.name, one]));
   const upNodes = new Set(nodes.filter(isUp).map(({ id }) => id));
@@ -76,7 +74,7 @@ export function checkSites(scene: SiteScene): readonly Finding[] {
     }
     const awaited = faultAmongDependencies(service, byName);
     if (!isStarting(one, awaited !== undefined, now)) {
-      findings.push(...down(name, own, ports, causeInService(one, awaited, scene)));
+      findings.push(...down(name, own, ports, causeInService(one, awaited)));
     }
   }
   return findings;
@@ -161,7 +159,7 @@ function routedDomains({ Domains }: DomainList): ReadonlyMap<string, readonly Li
 }
 
 /** Such as `8080` and `53/udp`. Nobody relies on a port that each host chooses anew. */
-function portsOf({ endpoint, spec }: Service): readonly string[] {
+export function portsOf({ endpoint, spec }: Service): readonly string[] {
   const ports = (endpoint?.ports ?? spec.endpoint?.ports ?? []).filter(({ published }) => published > 0);
   const names = ports.map(({ published, protocol }) =>
     protocol === 'tcp' ? `${published}` : `${published}/${protocol}`,
@@ -274,11 +272,10 @@ function causeAtDomain(
 
 /** @param awaited the fault of a service that it depends on */
 function causeInService(
-  { service, replicas, findings }: JudgedService,
+  { service, replicas, findings, wayBack }: JudgedService,
   awaited: Finding | undefined,
-  { stacksToRollBack }: SiteScene,
 ): Cause {
-  const { name, labels } = service.spec;
+  const { name } = service.spec;
   const current = replicas.flatMap((replica) => replica.current);
   const dataWait = findings.find(({ kind }) => kind === 'data-awaited');
   if (dataWait !== undefined) {
@@ -290,16 +287,17 @@ function causeInService(
   }
   const [last] = replicas.flatMap(({ past }) => past.slice(0, 1)).sort((a, b) => endOf(b) - endOf(a));
   const crash = last !== undefined && isCrash(last) ? last : undefined;
-  const witness = current.find(isHindered) ?? crash;
+  const hindered = current.find(isHindered);
+  // The health check has stopped a replica, and the next one does not pass it either.
+  const staysUnhealthy = crash?.status.unhealthy === true && hindered?.status.state === 'starting';
+  const witness = staysUnhealthy ? crash : (hindered ?? crash);
   const idle = current.length === 0 ? 'it has no task' : 'its start does not end';
   const problem = `No replica of ${name} serves: ${witness === undefined ? idle : reasonOf(witness)}.`;
-  const { updateStatus } = service;
-  if (updateStatus?.state === 'paused' && !updateStatus.awaitsPromotion) {
-    const stack = labels[STACK_LABEL] ?? '';
-    const back = stacksToRollBack.has(stack)
-      ? `stack rollback ${shellWord(stack)}`
-      : `service rollback ${shellWord(name)}`;
-    return { problem: `${problem} Its last update has failed.`, command: `skein ${back}` };
+  if (wayBack !== undefined) {
+    return { problem: `${problem} Its last update has failed.`, command: wayBack };
+  }
+  if (witness?.status.unhealthy) {
+    return { problem, command: healthCommand(name, witness) };
   }
   if (current.length === 0 && crash?.status.state === 'complete') {
     return {

@@ -5,15 +5,60 @@ import type { Service } from '../model/service.ts';
 import type { Release } from '../model/stack.ts';
 import { shellWord } from '../text.ts';
 import type { Finding } from './finding.ts';
+import type { JudgedService } from './service_checks.ts';
 
 /** False for a release that says nothing about the one before it. */
 function hasOutcome({ state }: Release): boolean {
   return state !== 'deploying' && state !== 'interrupted';
 }
 
-/** @param releases those of each stack are in the order of their numbers, newest first */
-export function checkStacks(releases: readonly Release[]): readonly Finding[] {
+/**
+ * Gives all findings of a failed update one way out. After a failed release that is never the rollback of one service,
+ * because the stack would then run a mix of two releases.
+ */
+export function withWayBack(
+  judged: readonly JudgedService[],
+  releases: readonly Release[],
+): readonly JudgedService[] {
+  const failed = new Set(failedReleases(releases).map(({ stack }) => stack));
   const canGoBack = stacksToRollBack(releases);
+  return judged.map((one) => {
+    const { spec, updateStatus } = one.service;
+    const stack = spec.labels[STACK_LABEL] ?? '';
+    const advising = (command: string, ...kinds: readonly Finding['kind'][]) =>
+      one.findings.map((finding) => (kinds.includes(finding.kind) ? { ...finding, command } : finding));
+    const goingBack = (wayBack: string) => ({
+      ...one,
+      wayBack,
+      findings: advising(wayBack, 'update-failed', 'service-fault'),
+    });
+    if (!failed.has(stack)) {
+      const hasFailed = updateStatus?.state === 'paused' && !updateStatus.awaitsPromotion;
+      return hasFailed ? goingBack(`skein service rollback ${shellWord(spec.name)}`) : one;
+    }
+    if (!canGoBack.has(stack)) {
+      return { ...one, findings: advising(`skein stack logs ${shellWord(stack)}`, 'update-failed') };
+    }
+    // A deploy that runs out of time leaves the update going on.
+    const isHalfWay = updateStatus?.state === 'paused' || updateStatus?.state === 'updating';
+    return isHalfWay ? goingBack(stackRollback(stack)) : one;
+  });
+}
+
+function stackRollback(stack: string): string {
+  return `skein stack rollback ${shellWord(stack)}`;
+}
+
+/**
+ * @param releases those of each stack are in the order of their numbers, newest first
+ * @param judged as `withWayBack` gives them
+ */
+export function checkStacks(
+  releases: readonly Release[],
+  judged: readonly JudgedService[],
+): readonly Finding[] {
+  const canGoBack = stacksToRollBack(releases);
+  const waysBack = new Set(judged.map(({ wayBack }) => wayBack));
   return failedReleases(releases).map(({ stack, number, author, changes }) => {
     const name = shellWord(stack);
     // After a first release the stack may have no service left, and then only its logs tell why.
@@ -25,13 +70,13 @@ export function checkStacks(releases: readonly Release[]): readonly Finding[] {
       node: '',
       subject: { kind: 'stack', name: stack },
       problem: `Release ${number} of ${stack}${author && ` by ${author}`} has failed${changes && ` (${changes})`}. Mend it and deploy again, or run \`skein stack ${wayOut} ${name}\`.`,
-      command: `skein stack ${view} ${name}`,
+      command: waysBack.has(stackRollback(stack)) ? stackRollback(stack) : `skein stack ${view} ${name}`,
     };
   });
 }
 
 /** The stacks whose last release has failed, and that have a good one before it. */
-export function stacksToRollBack(releases: readonly Release[]): ReadonlySet<string> {
+function stacksToRollBack(releases: readonly Release[]): ReadonlySet<string> {
   const good = releases.filter((release) => hasOutcome(release) && release.state !== 'failed');
   const haveWorked = new Set(good.map(({ stack }) => stack));
   return new Set(

@@ -60,6 +60,9 @@ export const RUNS_WITH_WARNING = 'runs-with-warning';
 /** The `errorCode` of a pending task whose wait ends by itself. */
 export const PASSING_WAIT = 'passing-wait';
 
+/** The `errorCode` of a task whose hook has failed. */
+export const HOOK_FAILED = 'hook-failed';
+
 /** Docker's error of a task that failed its health check. */
 export const UNHEALTHY_ERROR = 'unhealthy container';
 

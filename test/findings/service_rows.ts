@@ -66,7 +66,7 @@ export const SERVICE_ROWS: Rows = {
       await scene.create('web', ONE);
     },
     title: 'warning: service web has a fault',
-    command: 'skein service ps --no-trunc web',
+    command: 'skein service logs --tail 20 web',
     async mend(scene) {
       startAs(scene, 'running');
       await scene.change('web', { task: Loops.version(2) });

@@ -193,6 +193,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'manager/channels',
     'manager/control',
     ...DATA_RULES,
+    'manager/watch/alerts/last_words.ts',
     'manager/watch/alerts/records.ts',
     'manager/watch/overview/domains.ts',
     'manager/stacks',

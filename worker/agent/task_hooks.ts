@@ -8,7 +8,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { type Hook, POST_START_LABEL, PRE_STOP_LABEL } from '../../shared/api/compose_keys.ts';
 import { type HookLabel, hooksOf, preStopLimitMs } from '../../shared/container/hooks.ts';
 import { readableMessage, SkeinError } from '../../shared/errors.ts';
-import type { ContainerTask } from '../../shared/model/task.ts';
+import { type ContainerTask, HOOK_FAILED } from '../../shared/model/task.ts';
 import { lastLineOf } from '../../shared/text.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { keepsData } from './stack_data.ts';
@@ -155,5 +155,5 @@ function exists(path: string): Promise<boolean> {
 }
 
 function hookFailed(message: string): SkeinError {
-  return new SkeinError('invalid', 'hook-failed', message);
+  return new SkeinError('invalid', HOOK_FAILED, message);
 }

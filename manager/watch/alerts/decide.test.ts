@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Finding, identityOf, subjectOf } from '../../../shared/doctor/finding.ts';
 import { type Mute, NEW_WATCH, type Notice, type Watch, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
+import { bodyOf } from './channels/words.ts';
 import { decide, type Look, type Sighting } from './decide.ts';
 
 const START = 1_700_000_000_000;
@@ -27,6 +28,7 @@ function sighting(over: Partial<Finding>, more: Partial<Sighting> = {}): Sightin
     group,
     scopes,
     isExcused: false,
+    sites: [],
     services: [],
     ...more,
   };
@@ -47,8 +49,9 @@ const SITE = sighting(
     subject: { kind: 'domain', name: 'shop.test' },
     site: { service: 'web', domains: ['shop.test'] },
   },
-  { group: H2 },
+  { group: H2, witnesses: ['service web'] },
 );
+const OF_SITE = failing('web', { sites: ['service web'] });
 const disk = (severity: Finding['severity'], problem = 'little') =>
   sighting({ kind: 'disk-short', severity, check: 'disk', node: 'h2', problem }, { witnesses: ['h2'] });
 
@@ -112,6 +115,24 @@ it.each<[string, readonly Stretch[], readonly string[]]>([
       [400, [DOWN]],
     ],
     ['60 begin #1 shop.test is down', '130 end #1 shop.test is down', '430 begin #2 node h2 does not answer'],
+  ],
+  [
+    'a later fault of a site that is down gets a message only if it outlasts the outage',
+    [
+      [100, [SITE]],
+      [200, [SITE, OF_SITE]],
+      [400, [OF_SITE]],
+    ],
+    ['60 begin #1 shop.test is down', '330 end #1 shop.test is down', '630 begin #2 service web has a fault'],
+  ],
+  [
+    'a fault that begins when the site is back is no part of its outage',
+    [
+      [100, [SITE]],
+      [10, []],
+      [100, [OF_SITE]],
+    ],
+    ['60 begin #1 shop.test is down', '130 end #1 shop.test is down', '170 begin #2 service web has a fault'],
   ],
   [
     'a site leads the title of many faults',
@@ -279,4 +300,13 @@ it('each alert begins once and ends once, and no lasting fault is missed', () =>
     }),
     { seed: 1, numRuns: 40 },
   );
+});
+
+it('the all-clear of a site with errors does not claim that it works', () => {
+  const errors = { ...SITE, finding: { ...SITE.finding, kind: 'site-errors' } } as const;
+  const [, end = expect.fail()] = play([
+    [100, [errors]],
+    [60, []],
+  ]).told;
+  expect(bodyOf({ ...end, serial: 2, missed: 0, clusterId: 'c' })).toContain('or few requests come');
 });

@@ -40,6 +40,8 @@ export interface Sighting extends Fault {
   readonly scopes: readonly Subject[];
   /** A deploy, move or restore that may cause it goes on. */
   readonly isExcused: boolean;
+  /** The witnesses of the sites whose outage it is a part of. While the alert of one is open, it needs no message. */
+  readonly sites: readonly string[];
   /** Of a node that is down. */
   readonly services: readonly string[];
 }
@@ -67,7 +69,7 @@ interface Scene extends Look {
 export function decide(watch: Watch, look: Look, now: number): Decision {
   const mutes = watch.mutes.filter(({ until }) => until > now);
   const scene = { ...look, now, mutes, byId: new Map(look.sightings.map((one) => [one.id, one])) };
-  const followed = watch.alerts.map((alert) => follow(alert, scene));
+  const followed = withFurtherFaults(watch.alerts, scene).map((alert) => follow(alert, scene));
   const over = followed.filter(({ notice }) => notice?.event === 'end').map(({ alert }) => alert);
   const open = followed.map(({ alert }) => alert).filter((alert) => !over.includes(alert));
   const ended = [
@@ -122,6 +124,25 @@ function decisiveFaults({ faults }: Alert): readonly Fault[] {
 
 function idsOf(alerts: readonly Alert[]): ReadonlySet<string> {
   return new Set(alerts.flatMap(({ faults }) => faults.map(({ id }) => id)));
+}
+
+/** The alert of a site takes in what else goes wrong in that outage, also under a new name of its service. */
+function withFurtherFaults(alerts: readonly Alert[], { sightings }: Scene): readonly Alert[] {
+  const told = new Set(idsOf(alerts));
+  return alerts.map((alert) => {
+    const ofSites = alert.faults.filter(({ id }) => isAboutSite(id));
+    const sites = new Set(ofSites.flatMap(({ witnesses }) => witnesses));
+    const further = sightings
+      .filter((one) => !told.has(one.id) && one.sites.some((site) => sites.has(site)))
+      // The site is back, and its all-clear may wait for hours. Only its relapse belongs to the alert then.
+      .filter(({ id }) => alert.clearSince === 0 || isAboutSite(id))
+      .slice(0, Math.max(0, MAX_FAULTS - told.size))
+      .map(({ id, witnesses }) => ({ id, witnesses }));
+    for (const { id } of further) {
+      told.add(id);
+    }
+    return { ...alert, faults: [...alert.faults, ...further] };
+  });
 }
 
 function isUnknown({ witnesses }: Fault, { isSettled, unexamined }: Scene): boolean {

@@ -5,7 +5,7 @@ import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { plain } from '../../../shared/doctor/plain_line.ts';
 import { isUp } from '../../../shared/model/node.ts';
-import { type ContainerTask, isContainerTask } from '../../../shared/model/task.ts';
+import { type ContainerTask, HOOK_FAILED, isContainerTask, type Task } from '../../../shared/model/task.ts';
 import type { LogService } from '../../../shared/protocol/logs.ts';
 import type { ReadView, Store } from '../../store/api.ts';
 import { hidden, hiddenTexts } from './hidden_values.ts';
@@ -45,6 +45,31 @@ export function lastWordsOf(
   }).catch(() => []);
 }
 
+/** After skein's own words, the error of a health check or a hook has the last line that it has printed. Findings repeat it. */
+export function withHiddenOutput(view: ReadView, task: Task): Task {
+  const { error, errorCode, state, unhealthy } = task.status;
+  const hasOutput = unhealthy === true || state === 'starting' || errorCode === HOOK_FAILED;
+  const colon = error.indexOf(': ');
+  if (!hasOutput || colon < 0 || !isContainerTask(task)) {
+    return task;
+  }
+  const values = valuesOf(view, task);
+  const output = values === undefined ? '' : hidden(error.slice(colon), values, error.length);
+  return { ...task, status: { ...task.status, error: error.slice(0, colon) + output } };
+}
+
+/** Undefined if a secret was removed since the task ran, because its value cannot be hidden. */
+function valuesOf(view: ReadView, { spec: { container } }: ContainerTask): readonly string[] | undefined {
+  const secrets = container.secrets.map(({ secretId }) => view.get('secret', secretId)?.spec.data);
+  if (secrets.includes(undefined)) {
+    return undefined;
+  }
+  return hiddenTexts(
+    container.env,
+    secrets.map((data) => new TextDecoder().decode(data)),
+  );
+}
+
 function newestTasks(view: ReadView, serviceName: string): readonly ContainerTask[] {
   return view
     .byName('service', serviceName)
@@ -57,20 +82,15 @@ function newestTasks(view: ReadView, serviceName: string): readonly ContainerTas
 
 async function linesOf(
   { store, logs }: LastWordsDependencies,
-  { id, spec: { container } }: ContainerTask,
+  task: ContainerTask,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const secrets = container.secrets.map(({ secretId }) => store.view.get('secret', secretId)?.spec.data);
-  // A secret was removed since the task ran, so its value cannot be hidden.
-  if (secrets.includes(undefined)) {
+  const values = valuesOf(store.view, task);
+  if (values === undefined) {
     return [];
   }
-  const values = hiddenTexts(
-    container.env,
-    secrets.map((data) => new TextDecoder().decode(data)),
-  );
   const request = {
-    selector: { serviceIds: [], taskIds: [id], nodeIds: [] },
+    selector: { serviceIds: [], taskIds: [task.id], nodeIds: [] },
     options: { follow: false, stdout: true, stderr: true, tail: MAX_LINES, since: 0, until: 0 },
   };
   const lines: string[] = [];

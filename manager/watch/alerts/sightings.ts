@@ -1,14 +1,16 @@
 // Chooses the findings that are worth an alert, and says what each belongs to: a node that is down, a stack, or work that
 // goes on. A wrong guess at a cause only puts two findings into one message. Pure.
+import { domainName } from '../../../shared/api/domain_label.ts';
 import { isOneOff } from '../../../shared/api/one_off.ts';
 import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
-import { type Finding, identityOf, subjectOf } from '../../../shared/doctor/finding.ts';
-import { shouldServe } from '../../../shared/doctor/site_checks.ts';
+import { type Finding, identityOf, isAboutSite, subjectOf } from '../../../shared/doctor/finding.ts';
+import { portsOf, shouldServe } from '../../../shared/doctor/site_checks.ts';
 import type { Subject, Watch } from '../../../shared/model/alert.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { labelValue } from '../../../shared/model/meta.ts';
+import { domainsOf } from '../../../shared/model/networks/domains.ts';
 import type { Node } from '../../../shared/model/node.ts';
-import { dataClaim, hasEnded, type Operation, phaseOf, stackClaim } from '../../../shared/model/operation.ts';
+import { dataClaim, hasEnded, phaseOf, stackClaim } from '../../../shared/model/operation.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { isServing, isTerminal } from '../../../shared/model/task.ts';
 import type { DataCopy } from '../../../shared/protocol/data.ts';
@@ -17,10 +19,17 @@ import type { Sighting } from './decide.ts';
 
 /** Work that takes longer excuses no finding any more, ms. */
 const EXCUSE_MS = 30 * 60_000;
-/** A deploy excuses a site only so long, because its visitors wait meanwhile, ms. */
+/** A deploy excuses a site that it has created only so long, ms. It excuses no other, because that has visitors. */
 const SITE_EXCUSE_MS = 5 * 60_000;
-/** Before the name of a service. No host name has a space. */
-const SITE_WITNESS = 'site ';
+/** An outage of a site includes these faults of its service and its stack. */
+const PARTS_OF_AN_OUTAGE: readonly Finding['kind'][] = [
+  'site-down',
+  'site-errors',
+  'service-fault',
+  'update-failed',
+  'deploy-failed',
+  'data-awaited',
+];
 /** The loss of a node causes findings of these checks about the whole cluster. */
 const FOLLOWS_A_LOSS: readonly Finding['check'][] = ['memory', 'domains'];
 /** An operation in these phases stops no service. */
@@ -54,8 +63,7 @@ export function sightingsOf(all: readonly Finding[], surroundings: Surroundings)
     ...findings.filter(({ site }) => site !== undefined).map((one) => stackOf(serviceOf(one, view))),
   ]);
   troubledStacks.delete('');
-  const busy = busyServices(surroundings, EXCUSE_MS);
-  const busySites = busyServices(surroundings, SITE_EXCUSE_MS);
+  const isBusy = busyServices(surroundings);
   const sightings = new Map<string, Sighting>();
   for (const finding of findings.toSorted((a, b) => a.severity.localeCompare(b.severity))) {
     const id = identityOf(finding);
@@ -70,12 +78,14 @@ export function sightingsOf(all: readonly Finding[], surroundings: Surroundings)
     sightings.set(id, {
       id,
       witnesses:
-        finding.site === undefined ? (finding.witnesses ?? []) : [SITE_WITNESS + finding.site.service],
+        finding.site === undefined
+          ? (finding.witnesses ?? [])
+          : [subject, subjectOf(finding)].map(siteWitness),
+      sites: PARTS_OF_AN_OUTAGE.includes(finding.kind) ? servicesOf(subject, view).flatMap(witnessesOf) : [],
       finding,
       group,
       scopes: [subject, stack, group, ...stacksOfDomain(subject, view)],
-      isExcused:
-        service !== undefined && !culprit?.isDown && (finding.site === undefined ? busy : busySites)(service),
+      isExcused: service !== undefined && !culprit?.isDown && isBusy(service, finding),
       services: culprit?.isDown && finding.check === 'nodes' ? [...culprit.services].sort() : [],
     });
   }
@@ -90,10 +100,34 @@ export function unprovenSites({ alerts, suspects }: Watch, view: ReadView): read
   const isAwaited = (service: Service) =>
     shouldServe(service) &&
     !view.tasksByService(service.id).some((task) => task.desiredState === 'running' && isServing(task));
-  return [...alerts.flatMap(({ faults }) => faults), ...suspects]
-    .flatMap(({ witnesses }) => witnesses)
-    .filter((witness) => witness.startsWith(SITE_WITNESS))
-    .filter((witness) => view.byName('service', witness.slice(SITE_WITNESS.length)).some(isAwaited));
+  const ofSites = [...alerts.flatMap(({ faults }) => faults), ...suspects].filter(({ id }) =>
+    isAboutSite(id),
+  );
+  const witnesses = new Set(ofSites.flatMap((fault) => fault.witnesses));
+  return (witnesses.size === 0 ? [] : [...view.all('service')]).flatMap((service) => {
+    const own = witnessesOf(service).filter((witness) => witnesses.has(witness));
+    return own.length > 0 && isAwaited(service) ? own : [];
+  });
+}
+
+/** No host name has a space. */
+function siteWitness({ kind, name }: Subject): string {
+  return `${kind} ${name}`;
+}
+
+/** A site is known by its service, its domains and its ports, so its outage outlives a new name of one of them. */
+function witnessesOf(service: Service): readonly string[] {
+  return [
+    { kind: 'service', name: service.spec.name },
+    ...domainsOf(service.spec).map((domain) => ({ kind: 'domain', name: domainName(domain) })),
+    ...portsOf(service).map((name) => ({ kind: 'port', name })),
+  ].map(siteWitness);
+}
+
+function servicesOf({ kind, name }: Subject, view: ReadView): readonly Service[] {
+  return kind === 'stack'
+    ? [...view.all('service')].filter((service) => stackOf(service) === name)
+    : view.byName('service', name);
 }
 
 /** A site is muted, excused and grouped with its service. */
@@ -168,16 +202,25 @@ function isCausedBy(culprit: Culprit, finding: Finding, stack: string): boolean 
 }
 
 /** A rollout reports its own failure. A move or a restore stops the services of its data on purpose. */
-function busyServices({ view, copies, now }: Surroundings, deployMs: number): (service: Service) => boolean {
-  const limitMs = ({ kind }: Operation) => (kind === 'rollout' ? deployMs : EXCUSE_MS);
-  const claims = new Set(
+function busyServices({ view, copies, now }: Surroundings): (service: Service, finding: Finding) => boolean {
+  const claims = new Map(
     [...view.all('operation')]
-      .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < limitMs(operation))
+      .filter((operation) => !hasEnded(operation) && now - operation.meta.createdAt < EXCUSE_MS)
       .filter((operation) => operation.kind !== 'backup' && !SERVING_PHASES.includes(phaseOf(operation)))
-      .flatMap((operation) => operation.claims),
+      .flatMap((operation) => operation.claims.map((claim) => [claim, operation] as const)),
   );
   const users = new Set(
     copies.filter(({ name }) => claims.has(dataClaim(name))).flatMap((copy) => copy.users),
   );
-  return (service) => users.has(service.spec.name) || claims.has(stackClaim(stackOf(service)));
+  return (service, { site }) => {
+    const work = claims.get(stackClaim(stackOf(service)));
+    if (users.has(service.spec.name)) {
+      return true;
+    }
+    if (work?.kind !== 'rollout' || site === undefined) {
+      return work !== undefined;
+    }
+    const isNew = service.meta.createdAt >= work.meta.createdAt;
+    return isNew && now - work.meta.createdAt < SITE_EXCUSE_MS;
+  };
 }

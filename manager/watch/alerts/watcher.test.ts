@@ -8,6 +8,7 @@ import { type ChannelKind, NEVER_ENDS, WHOLE_CLUSTER } from '../../../shared/mod
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { FEATURE_PLUGINS } from '../../../shared/model/features.ts';
 import type { Node } from '../../../shared/model/node.ts';
+import { HOOK_FAILED } from '../../../shared/model/task.ts';
 import { grantOf } from '../../../test/support/grant_of.ts';
 import { memoryStore } from '../../../test/support/memory_store.ts';
 import {
@@ -375,6 +376,48 @@ it('a site that was down is back when it serves, and not when it starts', async 
   );
   await pass(45);
   expect(got('phone')).toEqual(['CRITICAL: port 8080 is down', 'Resolved: port 8080 is down']);
+});
+
+it('a site that stays down under a new name of its service gives no further message', async () => {
+  const { store, world, pass, got } = await scene('phone');
+  await breakSite(store, 'shop');
+  await pass(120);
+  const { spec } = store.view.get('service', 'web') ?? expect.fail();
+  const next = task({ id: 'next', serviceId: 'app', nodeId: 'h2' });
+  await store.update((tx) => {
+    tx.remove('task', 't');
+    tx.remove('service', 'web');
+    tx.create('service', service({ id: 'app', spec: { ...spec, name: 'shop_app' } }));
+    tx.create('task', next);
+  });
+  await pass(100);
+  await store.update((tx) =>
+    tx.update('task', { ...(tx.get('task', 'next') ?? next), status: { ...next.status, state: 'failed' } }),
+  );
+  await pass(200);
+  expect(got('phone')).toEqual(['CRITICAL: port 8080 is down']);
+  await store.update((tx) => {
+    tx.remove('task', 'next');
+    tx.remove('service', 'app');
+  });
+  await pass(45);
+  expect(bodyOf(world.letters[1]?.[1] ?? expect.fail())).toMatch(/^It is over: either .* or removed\./);
+});
+
+it.each([
+  { state: 'failed', unhealthy: true },
+  { state: 'failed', errorCode: HOOK_FAILED },
+  { state: 'starting' },
+] as const)('what a check or a hook has printed leaves the cluster without secrets: %j', async (status) => {
+  const { store, world, pass } = await scene('phone');
+  await breakSite(store, 'shop');
+  await store.update((tx) => {
+    const one = tx.get('task', 't') ?? expect.fail();
+    tx.update('task', { ...one, status: { ...one.status, ...status, error: 'it fails: wrong hunter22' } });
+  });
+  await pass(120);
+  expect(bodyOf(world.letters[0]?.[1] ?? expect.fail())).toContain('it fails: wrong <hidden>');
+  expect(JSON.stringify(world.letters)).not.toContain('hunter22');
 });
 
 it('the role deploy mutes its previews for good, and nothing else', async () => {

@@ -18,6 +18,7 @@ import { listDomains } from '../overview/domains.ts';
 import { allReleases } from '../../stacks/release_configs.ts';
 import type { Store } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
+import { withHiddenOutput } from '../alerts/last_words.ts';
 import { channelViews } from '../alerts/records.ts';
 import { orNone } from './earlier_leader.ts';
 
@@ -46,7 +47,8 @@ export async function clusterFindings(
   const domains = await inSlices(clock, listDomains(store.view, store.timeOfDay()), signal);
   const services = [...store.view.all('service')];
   const withNote = dataNoter(store.view, volumes, store.now());
-  const tasks = await inSlices(clock, mapped(store.scan('task', {}), withNote), signal);
+  const shown = mapped(store.scan('task', {}), (task) => withNote(withHiddenOutput(store.view, task)));
+  const tasks = await inSlices(clock, shown, signal);
   const lone = await loneImages(signal);
   const { view } = store;
   const cluster = {

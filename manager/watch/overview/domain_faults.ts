@@ -62,7 +62,8 @@ export function* closedPortFaults(route: Route, closed: readonly ClosedPort[]): 
       Nodes: [],
       Problem:
         `Port ${lasting[0].port} is closed in ${where}${isAll ? ', so requests get 503' : ''}. ` +
-        'The program must listen there on 0.0.0.0: a listener on 127.0.0.1 is not enough. If it has another port, put that into the domain.',
+        'The program must listen there on 0.0.0.0: a listener on 127.0.0.1 is not enough. If it has another port, put that into the domain. ' +
+        'If it starts slowly, give it a health check with a start period.',
       Command: `skein service logs --tail 20 ${name}`,
     };
   }

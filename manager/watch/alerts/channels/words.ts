@@ -1,8 +1,9 @@
 // A letter as plain text, for a person who was asleep: what is wrong, since when, and what to type. Pure.
 import { spanText } from '../../../../shared/doctor/finding.ts';
+import { KINDS } from '../../../../shared/doctor/kinds.ts';
 import { counted } from '../../../../shared/formats/amount_text.ts';
 import { shortId } from '../../../../shared/formats/units.ts';
-import type { AlertFinding } from '../../../../shared/model/alert.ts';
+import type { AlertFinding, AlertReport } from '../../../../shared/model/alert.ts';
 import type { Letter } from './api.ts';
 
 export function titleOf({ event, report }: Letter): string {
@@ -43,15 +44,26 @@ export function bodyOf(letter: Letter, fits: (text: string) => boolean = () => t
   return textWith(count);
 }
 
-function opening({ event, at, report: { since } }: Letter): string {
+function opening({ event, at, report }: Letter): string {
+  const { since } = report;
   switch (event) {
     case 'test':
       return `Somebody ran "skein alert test" at ${timeText(at)}. Nothing is wrong.`;
     case 'end':
-      return `It is over. It lasted ${spanText(at - since)}, from ${timeText(since)} to ${timeText(at)}.`;
+      return `${endingOf(report)} It lasted ${spanText(at - since)}, from ${timeText(since)} to ${timeText(at)}.`;
     default:
       return `Since ${timeText(since)}.`;
   }
+}
+
+/** The finding of a site also ends when nobody wants it to run, or when nobody asks it. */
+function endingOf({ title, findings }: AlertReport): string {
+  if (findings[0]?.check !== 'sites') {
+    return 'It is over.';
+  }
+  return title.includes(KINDS['site-errors'])
+    ? 'Few requests fail now: either the site works again, or few requests come. Try it.'
+    : 'It is over: either the site is back, or it was stopped, scaled to 0 or removed.';
 }
 
 function paragraphOf({ node, problem, commands }: AlertFinding): string {
