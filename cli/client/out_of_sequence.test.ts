@@ -46,3 +46,18 @@ it.each([
   expect(await type(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
   expect(updates()).toHaveLength(tries);
 });
+
+it('node demote goes on after an election has written the node', async () => {
+  const daemon = await FakeDaemon.start();
+  onTestFinished(() => daemon.stop());
+  const updates = () => daemon.asked.filter(({ method }) => method === 'POST');
+  const refusal = { status: 500, json: { message: 'update out of sequence' } };
+  daemon.answers = {
+    'GET /nodes/h3': () => ({
+      json: { ID: 'n3', Version: { Index: updates().length }, Spec: { Role: 'manager' } },
+    }),
+    'POST /nodes/n3/update': () => (updates().length === 1 ? refusal : { json: {} }),
+  };
+  expect(await skein(['node', 'demote', 'h3'], { host: daemon.host })).toMatchObject({ code: 0 });
+  expect(updates().map(({ query }) => query.get('version'))).toEqual(['0', '1']);
+});

@@ -1,4 +1,5 @@
 // What promote and demote have in common: a new role for nodes that do not have it yet.
+import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
 import { getNode } from './self.ts';
@@ -9,7 +10,7 @@ export function changeRole(
   role: 'manager' | 'worker',
   done: string,
 ): Promise<number> {
-  return forEach(refs, async (ref) => {
+  const change = async (ref: string) => {
     const node = await getNode(api, ref);
     if (node.Spec.Role === role) {
       stdout.write(`Node ${node.ID} is already a ${role}.\n`);
@@ -20,5 +21,7 @@ export function changeRole(
       body: { ...node.Spec, Role: role },
     });
     stdout.write(role === 'manager' ? `Node ${ref} ${done}.\n` : `Manager ${ref} ${done}.\n`);
-  });
+  };
+  // A demoted leader causes an election, and the new one writes the other managers.
+  return forEach(refs, (ref) => untilInSequence(() => change(ref)));
 }
