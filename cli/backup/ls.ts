@@ -1,5 +1,5 @@
 // skein backup ls: the backups that the repository has, newest first.
-import type { ListedBackup } from '../../shared/api/backups.ts';
+import { type ListedBackup, otherSeriesLines } from '../../shared/api/backups.ts';
 import { namesText } from '../../shared/formats/amount_text.ts';
 import { shortId, truncateText } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
@@ -41,7 +41,11 @@ export const command = defineCommand({
     }));
     printList(context.stdout, COLUMNS, flags, rows);
     // On standard error, because scripts read the table.
-    for (const { ID, LastOf = [] } of flags.quiet || flags.format !== undefined ? [] : rows) {
+    const explained = flags.quiet || flags.format !== undefined ? [] : rows;
+    for (const line of otherSeriesLines(explained)) {
+      context.stderr.write(`${printable(line)}\n`);
+    }
+    for (const { ID, LastOf = [] } of explained) {
       if (LastOf.length > 0) {
         const text = `${ID} is the last backup with earlier data of ${namesText(LastOf)}. It stays until you forget it.`;
         context.stderr.write(`${printable(text)}\n`);

@@ -1,5 +1,10 @@
 // skein volume restore: brings data back from a backup. It never overwrites a file.
-import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER, earlierDataText } from '../../shared/api/backups.ts';
+import {
+  DUMP_SOURCE_HEADER,
+  EARLIER_DUMP_HEADER,
+  earlierDataText,
+  VANISHED_DUMP_HEADER,
+} from '../../shared/api/backups.ts';
 import { MOMENT_FLAGS, readMoment } from '../backup/flags.ts';
 import { operate } from '../backup/follow.ts';
 import { defineCommand } from '../command.ts';
@@ -37,6 +42,10 @@ async function printDump({ api, stdout, stderr }: Context, body: object): Promis
   }
   const dump = await api.stream('POST', '/skein/backups/dump', { body, endless: true });
   stderr.write(`Reading the dump of backup ${printable(String(dump.headers[DUMP_SOURCE_HEADER]))}\n`);
+  const vanished = dump.headers[VANISHED_DUMP_HEADER];
+  if (vanished !== undefined) {
+    stderr.write(`${printable(String(vanished))}\n`);
+  }
   const earlier = dump.headers[EARLIER_DUMP_HEADER];
   if (earlier !== undefined) {
     stderr.write(`${printable(earlierDataText(String(earlier)))}\n`);

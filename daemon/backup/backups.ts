@@ -27,6 +27,8 @@ import { type ClusterRestore, refuseDrill, restoreCluster } from './restore_clus
 import { relay } from './relay.ts';
 import { RequestTurns } from './request_turns.ts';
 import type { BackupNode, Run } from './run.ts';
+import { otherSeriesOf, withoutRivals } from './series.ts';
+import { noteVanished } from './vanished.ts';
 import { doAttempt, doWork, runOf, type WorkDependencies } from './work.ts';
 
 /** A backup begins at most this late. */
@@ -121,15 +123,23 @@ export class Backups implements Startable {
   }
 
   async list(followed: Followed): Promise<readonly ListedBackup[]> {
-    const { restic, backups: settings } = await this.runOf(followed);
-    const backups = readBackups(await restic.snapshots(followed.signal));
+    const run = await this.runOf(followed);
+    const { restic, node, backups: settings } = run;
+    const snapshots = await restic.snapshots(followed.signal);
+    await noteVanished(run, snapshots);
+    const backups = readBackups(snapshots);
+    const others = otherSeriesOf(backups, node.status().clusterId, settings);
     const damaged = settings.check?.damagedBackups ?? [];
-    const earlier = lastOfEarlierGenerations(backups);
-    return backups.map((backup) => ({
-      ...listed(madeOf(backup)),
-      ...(damaged.includes(idOf(backup)) && { Damaged: true }),
-      LastOf: earlier.filter((last) => last.backup === backup).map(({ name }) => name),
-    }));
+    const earlier = lastOfEarlierGenerations(withoutRivals(backups, others));
+    return backups.map((backup) => {
+      const OtherSeries = others.get(backup);
+      return {
+        ...listed(madeOf(backup)),
+        ...(damaged.includes(idOf(backup)) && { Damaged: true }),
+        ...(OtherSeries && { OtherSeries }),
+        LastOf: earlier.filter((last) => last.backup === backup).map(({ name }) => name),
+      };
+    });
   }
 
   /** While a manager lacks the feature `operations`, this does the work at once, for as long as the client stays. */

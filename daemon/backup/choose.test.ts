@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Backup } from '../../worker/backup/catalog.ts';
 import { backupsUpTo, earlierBackup, lastPart, ownPart } from './choose.ts';
+import { otherSeriesOf } from './series.ts';
 
 function backup(clusterId: string, time: number, ...nodes: readonly string[]): Backup {
   const paths = new Map([['data', '/data']]);
@@ -90,4 +91,11 @@ it('a restored cluster keeps to the backup that a person chose, until they name 
   const own = { series: 'new', restoredFrom: { id: 'c1000', time: 1000 } };
   expect(backupsUpTo([REAL, BEFORE], NOW, 'c', own)).toEqual([BEFORE]);
   expect(backupsUpTo([REAL, BEFORE], { ...NOW, at: 9000 }, 'c', own)).toEqual([REAL, BEFORE]);
+});
+
+it('a cluster tells its original, its copy and its former self apart', () => {
+  const kinds = (all: readonly Backup[], own: Backup) => [...otherSeriesOf(all, 'c', own).values()];
+  expect(kinds([DRILL, REAL, BEFORE], DRILL)).toEqual(['original', 'original']);
+  expect(kinds([DRILL, REAL, BEFORE], REAL)).toEqual(['copy']);
+  expect(kinds([DRILL, BEFORE, ...ALL], DRILL)).toEqual(['former']);
 });

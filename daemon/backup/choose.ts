@@ -34,7 +34,7 @@ export function momentFlag(moment: Moment, chosen: Backup): string {
   return isChosen(moment) ? `--backup ${idOf(chosen)} ` : '';
 }
 
-export function timeOf({ time }: Backup): string {
+export function timeOf({ time }: Pick<Backup, 'time'>): string {
   return new Date(time).toISOString().replace(/\.\d+/, '');
 }
 

@@ -6,11 +6,13 @@ import { dataText } from '../../shared/model/volumes/volume.ts';
 import { type Backup, readBackups } from '../../worker/backup/catalog.ts';
 import { isResticFailure } from '../../worker/backup/restic_reason.ts';
 import type { Run } from './run.ts';
+import { noteVanished } from './vanished.ts';
 
-export async function backupsToRestore(run: Run): Promise<readonly Backup[]> {
-  return readBackups(
-    await watchRestic(run, { names: [], backup: '' }, () => run.restic.snapshots(run.signal)),
-  );
+export async function backupsToRestore(
+  run: Run,
+): Promise<{ readonly backups: readonly Backup[]; readonly vanished: string | undefined }> {
+  const snapshots = await watchRestic(run, { names: [], backup: '' }, () => run.restic.snapshots(run.signal));
+  return { backups: readBackups(snapshots), vanished: await noteVanished(run, snapshots) };
 }
 
 /** Does a step of a restore, and stores a failure if it is restic's own. */

@@ -11,6 +11,7 @@ import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../wor
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+import { otherSeriesOf, withoutRivals } from './series.ts';
 
 /** After a complete backup. */
 export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
@@ -19,9 +20,10 @@ export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): P
     return;
   }
   const { clusterId } = run.node.status();
-  const spared = lastOfEarlierGenerations(
-    readBackups(snapshots).filter((one) => one.clusterId === clusterId),
-  );
+  const all = readBackups(snapshots).filter((one) => one.clusterId === clusterId);
+  const history = withoutRivals(all, otherSeriesOf(all, clusterId, run.backups));
+  // In a drill, the last backup of the former series is the newest one of a living cluster.
+  const spared = lastOfEarlierGenerations(history).filter(({ backup }) => backup.series === series);
   for (const backup of new Set(spared.map((one) => one.backup))) {
     const names = spared.filter((one) => one.backup === backup).map(({ name }) => dataText(name));
     run.tell({

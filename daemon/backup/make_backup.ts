@@ -14,12 +14,13 @@ import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import { type Snapshot, UNTIL_STALE_MS } from '../../worker/backup/restic.ts';
 import { damageIn } from '../../worker/backup/restic_reason.ts';
 import { continuedBy } from '../../worker/backup/retention.ts';
-import { idOf, madeOf, namedBackup } from './choose.ts';
+import { idOf, madeOf, namedBackup, sourceText } from './choose.ts';
 import { forgetExpired, unlockEverywhere } from './forget.ts';
 import { tellLeftOut } from './left_out.ts';
 import { isSuspect, readBack, repairIndex } from './read_back.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run, workOf } from './run.ts';
+import { otherSeriesOf } from './series.ts';
 
 /** People deploy during a backup. The state must not name an image or a home that came after the plan. */
 const MAX_PLANS = 4;
@@ -65,6 +66,7 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
     failure !== '' && backup.isComplete ? { ...listed, completeAt: run.backups.outcome.goodAt } : listed;
   await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   await tellLeftOut(run);
+  tellOfOriginal(run, readBackups(snapshots), backup);
   if (failure !== '') {
     throw backupFailed(failure);
   }
@@ -81,6 +83,18 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
     ]);
   });
   return backup;
+}
+
+/** Only of a backup since this cluster's previous one, because the original may be gone for good by now. */
+function tellOfOriginal(run: Run, all: readonly Backup[], made: Backup): void {
+  const others = otherSeriesOf(all, made.clusterId, run.backups);
+  const last = all.find((one) => others.get(one) === 'original');
+  const previous = all.find((one) => one.series === made.series && one.number < made.number);
+  if (last !== undefined && last.time > (previous?.time ?? 0)) {
+    run.tell({
+      Note: `The cluster from which this one was restored has made backup ${sourceText(last)} since. If this is a drill, run \`skein backup off\` here`,
+    });
+  }
 }
 
 async function saveAndRecord(run: Run, details: BackupDetails): Promise<Recorded> {

@@ -15,6 +15,8 @@ export interface Dump {
   readonly source: string;
   /** The same of the last backup with earlier data. */
   readonly earlier: string | undefined;
+  /** A sentence, if the last good backup has left the repository. */
+  readonly vanished: string | undefined;
   /** Ends well only if restic does. */
   readonly bytes: AsyncIterable<Uint8Array>;
 }
@@ -27,7 +29,8 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
     throw backupInvalid('--stdout takes one volume or folder, and no --as');
   }
   const from = wish.node === '' ? '' : (await node.control().getNode({ ref: wish.node }, run)).id;
-  const all = backupsUpTo(await backupsToRestore(run), moment, node.status().clusterId, run.backups);
+  const { backups: listed, vanished } = await backupsToRestore(run);
+  const all = backupsUpTo(listed, moment, node.status().clusterId, run.backups);
   const backups = all.map((backup) => ({
     ...backup,
     parts: backup.parts.filter(({ nodeId }) => from === '' || nodeId === from),
@@ -60,6 +63,7 @@ export async function readDump(run: Run, wish: RestoreWish, moment: Moment): Pro
   return {
     source: sourceText(last.backup),
     earlier: last.earlier && sourceText(last.earlier),
+    vanished,
     bytes: output,
   };
 }

@@ -38,10 +38,14 @@ const LOOK_AT_BACKUPS =
 export async function restoreHomes(run: Run, restore: RestoreDetails): Promise<void> {
   const { node, signal } = run;
   const { latestAt } = restore;
-  const all = (await backupsToRestore(run)).filter(({ time }) => latestAt === 0 || time <= latestAt);
+  const { backups: listed, vanished } = await backupsToRestore(run);
+  const all = listed.filter(({ time }) => latestAt === 0 || time <= latestAt);
   const backups = backupsUpTo(all, restore, node.status().clusterId, run.backups);
   if (latestAt === 0) {
     await run.write({ kind: 'chosen', latestAt: backups[0].time });
+    if (vanished !== undefined) {
+      run.tell({ Note: vanished });
+    }
     const [rival] = rivalsOf(all, backups[0]);
     if (rival !== undefined && rival.time > backups[0].time && !isChosen(restore)) {
       run.tell({ Note: passedOverText(rival) });

@@ -1,5 +1,6 @@
 // Tells apart the histories of one cluster. A restored cluster has the id of the former one, and a series of its own. After
 // a drill both may make backups, so the newest one need not be the right one. Pure.
+import type { OtherSeries } from '../../shared/api/backups.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
 import type { Backup } from '../../worker/backup/catalog.ts';
 
@@ -9,12 +10,38 @@ export type OwnSeries = Pick<ClusterBackups, 'series' | 'restoredFrom'>;
 /** The backups that other series of the cluster have made since this one began, and those of series that began later. */
 export function rivalsOf(
   newestFirst: readonly Backup[],
-  { clusterId, series, seriesAt, time }: Backup,
+  { clusterId, series, seriesAt, time }: Pick<Backup, 'clusterId' | 'series' | 'seriesAt' | 'time'>,
 ): readonly Backup[] {
   const beganAt = seriesAt ?? newestFirst.findLast((one) => one.series === series)?.time ?? time;
   return newestFirst
     .filter((one) => one.clusterId === clusterId && one.series !== series)
     .filter((one) => one.time > beganAt || (one.seriesAt ?? 0) > (seriesAt ?? 0));
+}
+
+/** The backups of a running cluster that it has not made in its present series. All of a rival series are the rival's. */
+export function otherSeriesOf(
+  newestFirst: readonly Backup[],
+  clusterId: string,
+  own: Pick<ClusterBackups, 'series' | 'seriesAt'>,
+): ReadonlyMap<Backup, OtherSeries> {
+  const rivals = rivalsOf(newestFirst, { ...own, clusterId, time: Infinity });
+  const rivalSeries = new Set(rivals.map(({ series }) => series));
+  const kindOf = ({ series, seriesAt = 0 }: Backup): OtherSeries => {
+    if (!rivalSeries.has(series)) {
+      return 'former';
+    }
+    return seriesAt < (own.seriesAt ?? 0) ? 'original' : 'copy';
+  };
+  const others = newestFirst.filter((one) => one.clusterId === clusterId && one.series !== own.series);
+  return new Map(others.map((backup) => [backup, kindOf(backup)]));
+}
+
+/** The data of a rival is neither earlier nor later than that of this cluster. */
+export function withoutRivals(
+  all: readonly Backup[],
+  others: ReadonlyMap<Backup, OtherSeries>,
+): readonly Backup[] {
+  return all.filter((backup) => (others.get(backup) ?? 'former') === 'former');
 }
 
 /** The last backup of a cluster that went on after this one was restored from it. This one may then be a drill. */

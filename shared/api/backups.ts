@@ -6,6 +6,8 @@ import { namesText } from '../formats/amount_text.ts';
 export const DUMP_SOURCE_HEADER = 'skein-backup';
 /** The same of the last backup with earlier data, if there is one. */
 export const EARLIER_DUMP_HEADER = 'skein-earlier-backup';
+/** A sentence, if the last good backup has left the repository. */
+export const VANISHED_DUMP_HEADER = 'skein-vanished-backup';
 
 /** For each text that names a dump, and not all its steps. */
 export const BEFORE_LOADING =
@@ -120,6 +122,27 @@ export interface BackupStatus {
   readonly PausedTasks?: readonly string[];
 }
 
+/** Who has made a backup that has the id of this cluster, and another series. */
+const OTHER_SERIES = {
+  original:
+    'the cluster from which this one was restored. It has made backups since, and may still rely on these',
+  copy: 'another copy of this cluster, such as a drill. It may still make backups, and rely on these',
+  former:
+    'this cluster before its restore or a `backup off`. If the former cluster still runs, it relies on these',
+} as const;
+
+export type OtherSeries = keyof typeof OTHER_SERIES;
+
+/** One line for each kind of other series among the backups. */
+export function otherSeriesLines(
+  backups: readonly Pick<ListedBackup, 'ID' | 'OtherSeries'>[],
+): readonly string[] {
+  return Object.entries(OTHER_SERIES).flatMap(([kind, maker]) => {
+    const ids = backups.filter(({ OtherSeries }) => OtherSeries === kind).map(({ ID }) => ID);
+    return ids.length === 0 ? [] : `Made by ${maker}: ${ids.join(', ')}`;
+  });
+}
+
 export interface ListedBackup {
   readonly ID: string;
   readonly ClusterID: string;
@@ -131,6 +154,8 @@ export interface ListedBackup {
   readonly LastOf?: readonly string[];
   /** It has lost data for good. Only in lists. */
   readonly Damaged?: true;
+  /** Absent for the cluster's own backups, and for those of another cluster id. Only in lists. */
+  readonly OtherSeries?: OtherSeries;
 }
 
 /** The result of a call with `Detach`. Earlier releases ignore that field, and answer when the work has ended. */

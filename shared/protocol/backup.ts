@@ -103,6 +103,7 @@ export interface BackupJob {
 }
 
 export interface BackupReport {
+  /** 0: no backup was tried, and a look at the repository has found the error. */
   readonly startedAt: number;
   /** Empty for a complete backup. */
   readonly error: string;

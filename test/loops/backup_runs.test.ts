@@ -499,6 +499,54 @@ it('a restored cluster does not resume after the former one has made another bac
   await expect(refuseDrill(runOn(leaderId))).rejects.toThrow('If this is a drill');
 });
 
+it('a drill offers no backup of its original to forget, and says when that has made one', async () => {
+  const notesOfBackup = async () => {
+    await loops.clock.advance(60_000);
+    const run = runOn(leaderId);
+    await makeBackup(run, NEW_BACKUP);
+    return vi
+      .mocked(run.tell)
+      .mock.calls.flatMap(([{ Note }]) => Note ?? [])
+      .filter((note) => !note.startsWith('Saved'));
+  };
+  const markAs = (generation: number) => {
+    const home = copiesOf(loops.store.view, 'a')[0] ?? expect.fail('no home');
+    return loops.store.update((tx) =>
+      putCopy(tx, 'a', { ...home, nextMark: { id: 'x', generation, origin: 'n1' } }),
+    );
+  };
+  await markAs(1);
+  await backUp();
+  const original = runOn(leaderId);
+  await loops.clock.advance(60_000);
+  await loops.store.update((tx) => noteRestore(tx, 'drill', []));
+  await markAs(2);
+  expect(await notesOfBackup()).toEqual([]);
+
+  await markAs(1);
+  await loops.clock.advance(60_000);
+  const { snapshotId } = await makeBackup(original, NEW_BACKUP);
+  await markAs(2);
+  expect(await notesOfBackup()).toEqual([expect.stringMatching(`made backup ${snapshotId} .* a drill`)]);
+  expect(await notesOfBackup()).toEqual([]);
+});
+
+it('a last good backup that has vanished fails the backups until the next one, and each restore says so', async () => {
+  await set({ Keep: 5 });
+  const [first, second] = [await backUp(), await backUp()];
+  snapshots = snapshots.filter(({ id }) => id !== second.snapshotId);
+  for (const as of ['c', 'd']) {
+    const run = runOn(leaderId);
+    onRestore(`volume ${as} exists: choose another name`);
+    await expect(restore(run, { ...ONLY_A, as }, LAST)).rejects.toThrow('exists');
+    expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringContaining('no longer has the last good') });
+  }
+  expect([states(), findings()]).toEqual([['failed', 'failed'], ['warning backup-failed: skein backup now']]);
+  expect(status().Cluster?.GoodAt).toBe(first.time);
+  await backUp();
+  expect([states(), findings()]).toEqual([['good', 'good'], []]);
+});
+
 it('a move keeps no further backup', async () => {
   const markOf = (generation: number) => ({ id: 'x', generation, origin: 'n1' });
   const home = copiesOf(loops.store.view, 'a')[0] ?? expect.fail('no home');

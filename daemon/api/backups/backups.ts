@@ -2,7 +2,11 @@
 // /skein/backups/node. Passwords come in bodies, and no answer has them.
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AS_HEADER } from '../../../shared/api/access.ts';
-import { DUMP_SOURCE_HEADER, EARLIER_DUMP_HEADER } from '../../../shared/api/backups.ts';
+import {
+  DUMP_SOURCE_HEADER,
+  EARLIER_DUMP_HEADER,
+  VANISHED_DUMP_HEADER,
+} from '../../../shared/api/backups.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { type Fields, fieldOf } from '../../../shared/json_fields.ts';
 import type { BeginRequest } from '../../../shared/protocol/backup.ts';
@@ -115,11 +119,14 @@ export function resticRoutes(
     const wish = readWish(fields);
     await requireOwnData(wish.names[0] ?? '', node.control(), context);
     await judgeIntent(node, reply, () => ({ volumes: readWish(fields).names }));
-    const { source, earlier, bytes } = await backups()
+    const { source, earlier, vanished, bytes } = await backups()
       .dump(wish, readMoment(fields), context.signal)
       .catch(nameFailure);
     if (earlier !== undefined) {
       reply.header(EARLIER_DUMP_HEADER, earlier);
+    }
+    if (vanished !== undefined) {
+      reply.header(VANISHED_DUMP_HEADER, vanished);
     }
     return sendStream(reply.header(DUMP_SOURCE_HEADER, source), 'application/octet-stream', bytes, log);
   });

@@ -103,7 +103,7 @@ export function showWork(attempt: Attempt<Operation>, state: PartProgress['state
 function giveUpBackup(operation: OperationOf<'backup'>, tx: WriteTransaction): OperationOf<'backup'> {
   const { phase, isScheduled, startedAt } = operation.backup;
   if (phase === 'saving' && operation.state === 'failed') {
-    recordOutcome(tx, { startedAt, error: operation.error, pruneError: '' });
+    recordOutcome(tx, { startedAt: startedAt || tx.timeOfDay, error: operation.error, pruneError: '' });
   } else if (phase === 'saving' && isScheduled) {
     skipDueBackup(tx);
   }

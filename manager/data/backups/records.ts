@@ -91,9 +91,10 @@ export function recordOutcome(
   const backups = clusterOf(tx)?.backups;
   if (backups !== undefined) {
     const { schedule } = backups.settings;
+    const wasTried = startedAt !== 0;
     putBackups(tx, {
       ...backups,
-      dueAt: nextAfter(schedule, tx.timeOfDay),
+      dueAt: wasTried ? nextAfter(schedule, tx.timeOfDay) : backups.dueAt,
       outcome: outcomeOf({ startedAt, schedule, now: tx.timeOfDay }, error, backups.outcome),
       pruneError: beginningOf(pruneError, MAX_ERROR_LENGTH),
     });
