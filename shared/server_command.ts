@@ -132,9 +132,11 @@ export function isSameStart(first: Program, second: Program, entrypointWords: nu
   return next === undefined || next.startsWith('-') || !takesCommand;
 }
 
-/** `sh start.sh` and `sh -c start.sh` run what `start.sh` runs. The script of `sh -c` counts word by word. */
+/** `sh start.sh`, `sh -c start.sh` and `env A=1 start.sh` run what `start.sh` runs. A script counts word by word. */
 function withoutShell(words: readonly string[]): readonly string[] {
-  const all = words.join(' ').trim().split(/\s+/);
+  const split = words.join(' ').trim().split(/\s+/);
+  const firstProgram = split.findIndex((word) => lastPart(word) !== 'env' && !ASSIGNMENT.test(word));
+  const all = split.slice(Math.max(0, firstProgram));
   const shellAt = all.findIndex((word) => SHELL.test(lastPart(word)));
   const scriptAt = all.findIndex((word, at) => at > shellAt && !word.startsWith('-') && word !== 'exec');
   return shellAt < 0 || scriptAt < 0 ? all : all.toSpliced(shellAt, scriptAt - shellAt);

@@ -178,6 +178,7 @@ describe('the guard', () => {
     ],
     ['the script with one more argument', SCRIPTED, scripted(['/run.sh', 'again'], 2)],
     ['the entrypoint with a flag', SCRIPTED, scripted(['/run.sh', '--port=2'], 1)],
+    ['the script behind env', SCRIPTED, scripted(['env', 'A=1', 'sh', '/run.sh'], 4)],
     ['the script behind a shell', SCRIPTED, scripted(['sh', '/run.sh'], 2)],
     ['the script in the line of a shell', SCRIPTED, scripted(['sh', '-ec', 'exec /run.sh'], 3)],
     ['the script without its flag', { ...SCRIPTED, words: ['/run.sh', '-v'] }, scripted(['/run.sh'])],
