@@ -320,6 +320,13 @@ describe('a home with a mark', () => {
       expect([where(), copies()]).toEqual([other, { [home]: 'left', [other]: 'home' }]);
     });
 
+    it('lets a person choose between two copies that have got one generation from two states', async () => {
+      await register(home, later(first));
+      await register(other, { ...later(first), origin: 'another state' });
+      await pass(60_000);
+      expect([where(), copies()]).toEqual(['', { [home]: 'home', [other]: 'home' }]);
+    });
+
     it('lets a person choose if both copies have taken writes', async () => {
       await pass(60_000);
       expect(where()).toBe(home);

@@ -193,7 +193,7 @@ function takeNewer({ on, nodeId, told: { name, mark }, kin, newest }: Case): voi
   const { tx } = on;
   for (const home of kin.filter((one) => one.state === 'home' && one.nodeId !== nodeId)) {
     stopUsers(tx, [name], home.nodeId);
-    if (isOutdated(on, name, home)) {
+    if (isOutdated(on, name, home, mark)) {
       changeHome(tx, 'newer-copy', name, leftBehind(home));
     }
   }
@@ -201,11 +201,13 @@ function takeNewer({ on, nodeId, told: { name, mark }, kin, newest }: Case): voi
 }
 
 /** True if no task can have started on this home since the newer generation began. */
-function isOutdated({ tx, places }: HomeWriter, name: string, home: Copy): boolean {
+function isOutdated({ tx, places }: HomeWriter, name: string, home: Copy, newer: DataMark): boolean {
   const { nodeId, restoredAt, trouble } = home;
+  // Two states have each begun this generation, so neither copy continues the other.
+  const isFork = generationOf(home) === newer.generation;
   const told = places.marks.get(nodeId, name);
   return (
-    restoredAt !== undefined ||
+    (restoredAt !== undefined && !isFork) ||
     trouble === 'older' ||
     tx.get('node', nodeId) === undefined ||
     (told?.state === 'left' && isSameMark(told.mark, markOf(home)))
