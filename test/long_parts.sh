@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 PART_SECONDS=3600
 LONG_PARTS=(units simulator raft networks load domains data upgrades compat install operator-{1..5}
-  kernels arm64 mirror-commands mirror-faults-{1..6})
+  kernels arm64 mirror-commands mirror-upgrade mirror-faults-{1..6})
 OPERATOR_SEEDS_OF_A_PART=4
 
 long_suite() { SKEIN_LONG_TESTS=1 suite "$part" $PART_SECONDS --config "$@"; }
@@ -36,6 +36,7 @@ long_part() {
       on_machines test/lab/arm64.test.ts
       ;;
     mirror-commands) on_machines test/lab/mirror_commands.test.ts ;;
+    mirror-upgrade) on_machines test/lab/mirror_upgrade.test.ts ;;
     mirror-faults-*) SKEIN_SEEDS=$number on_machines test/lab/mirror_faults.test.ts ;;
   esac
 }
