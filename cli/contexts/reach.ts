@@ -9,8 +9,6 @@ import { ContextStore, type StoredContext } from './store.ts';
 const HEAD_START_MS = 1_300;
 /** Enough for a slow line, an election, or the touch of a hardware key. */
 const ANSWER_LIMIT_MS = 15_000;
-/** `context create` waits so long for each address. */
-const SURVEY_LIMIT_MS = 5_000;
 
 type Reached<C> = Extract<Finding<C>, { readonly client: C }>;
 
@@ -47,7 +45,7 @@ export async function survey(
   addresses: readonly string[],
 ): Promise<readonly Finding<Asker>[]> {
   const ask = async (address: string, mayAsk: boolean) => {
-    const signal = mayAsk ? new AbortController().signal : AbortSignal.timeout(SURVEY_LIMIT_MS);
+    const signal = mayAsk ? new AbortController().signal : AbortSignal.timeout(ANSWER_LIMIT_MS);
     const finding = await probe(prober, address, { signal, mayAsk });
     finding.client?.close();
     return finding;
