@@ -76,6 +76,8 @@ export interface DiskReport extends DiskPlace, DiskStatus {
   readonly users: readonly string[];
   /** Why the last step failed, or empty. */
   readonly problem: string;
+  /** Its storage has ended no request for `HANG_MS`. Such a node cannot note an order, so this counts in any epoch. */
+  readonly hangs: boolean;
 }
 
 export interface NodeDisks {

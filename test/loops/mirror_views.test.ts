@@ -15,6 +15,7 @@ import { Timeline } from '../../manager/watch/overview/timeline.ts';
 import { withMirrors } from '../../manager/rollouts/mirror_wait.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
+import { linkIdOf } from '../../shared/mirror_link.ts';
 import type { DiskReport } from '../../shared/protocol/mirrors.ts';
 import { diskReport } from '../support/mirrored_disks.ts';
 import { taskSpec } from '../support/objects.ts';
@@ -30,6 +31,7 @@ const DRBD = [MIRROR_PLUGIN.kernel, MIRROR_PLUGIN.programs].map((name) => ({
 }));
 const BEHIND = { state: 'alone', wasCurrent: false, behindSince: 5_000 } as const;
 const CUT = { link: 'cut', isPeerPrimary: false } as const;
+const REBOOTED = { ...CUT, disk: 'sound', isPrimary: false, isOpen: false } as const;
 const REQUEST = { name: 'data', from: '', node: '', isEnd: false, isForced: false, author: 'ann' };
 
 let scene: DataScene;
@@ -108,6 +110,7 @@ function report(nodeId: string, over: Partial<DiskReport> = {}): void {
     inside: [],
     users: [],
     problem: '',
+    hangs: false,
     ...over,
   };
   scene.volumes.mirrors.take(nodeId, [], { disks: [disk], freeBytes: 100 * SIZE });
@@ -183,7 +186,18 @@ describe('the doctor', () => {
     ['critical', 'by `skein volume promote data`', BEHIND, { n2: { ...CUT, disk: 'sound' } }],
     ['critical', 'no other node answers with a whole copy', BEHIND, { n2: { ...CUT, disk: 'partial' } }],
     ['critical', 'disk of its home n1 has failed', BEHIND, { n1: { disk: 'failed' }, n2: CUT }],
-    ['critical', 'go on with the copy on n1', { state: 'parting' }, { n1: { ...CUT, isHeld: true } }],
+    [
+      'critical',
+      'run `skein volume promote --node n1 data`',
+      { state: 'parting' },
+      { n1: { disk: 'failed' } },
+    ],
+    ['critical', 'go on with the copy on n1', { state: 'parting' }, { n1: REBOOTED }],
+    ['critical', 'n1 hangs. n2 takes over', {}, { n1: { hangs: true }, n2: {} }],
+    ['critical', 'n1 hangs, and n2 cannot take over', { held: [] }, { n1: { hangs: true }, n2: {} }],
+    ['critical', 'Mend the disk or restart that host', {}, { n1: { hangs: true }, n2: { hangs: true } }],
+    ['critical', 'power it off and go on with that copy', BEHIND, { n1: { hangs: true }, n2: REBOOTED }],
+    ['warning', 'second node n2 hangs', BEHIND, { n1: CUT, n2: { ...CUT, hangs: true } }],
     ['critical', 'which copy is the newest', { state: 'unknown' }, {}],
   ])('raises a %s that says "%s", with commands that parse', async (severity, text, over, reports) => {
     await mirrored(over);
@@ -196,6 +210,50 @@ describe('the doctor', () => {
     for (const line of findings.flatMap(({ problem, command }) => [command, ...commandsIn(problem)])) {
       await checkUsage(line.split(' ').slice(1));
     }
+  });
+
+  it('advises no promotion at any moment of a sound failover', async () => {
+    const problems: string[] = [];
+    const look = async (disk: Partial<DiskReport>) => {
+      report('n2', {
+        linkId: linkIdOf(LINK_KEY),
+        isPeerPrimary: false,
+        isPrimary: false,
+        isOpen: false,
+        ...disk,
+      });
+      problems.push(...(await judged()).findings.map(({ problem }) => problem.replace(/.*?: /, '')));
+    };
+    await mirrored();
+    await look({ link: 'waiting' });
+    await scene.store.update((tx) => putMirror(tx, inNextEpoch(tx, record(), { state: 'parting' })));
+    await look({ link: 'waiting', epoch: record().epoch - 1 });
+    await look({ link: 'cut' });
+    await failOver();
+    await look({ link: 'cut', epoch: record().epoch - 1 });
+    await look({ link: 'cut', isPrimary: true });
+    expect(problems).toEqual([
+      ...Array(3).fill('its home n1 does not answer. n2 takes over within 15 seconds.'),
+      ...Array(2).fill('its home n2 has not opened the disk yet.'),
+    ]);
+  });
+
+  it('advises no promotion of a home that only holds its writes', async () => {
+    await mirrored({ state: 'parting' });
+    report('n1', { ...CUT, isHeld: true });
+    expect((await judged()).findings).toMatchObject([{ problem: expect.stringMatching(/lets it go on\.$/) }]);
+  });
+
+  it('leads out of a failed disk that works again', async () => {
+    await mirrored({ state: 'parting', wasCurrent: false, needsFullCopy: true });
+    const advised = async () => (await judged()).findings.flatMap(({ problem }) => commandsIn(problem));
+    report('n1', { ...CUT, disk: 'failed' });
+    report('n2', { ...CUT, disk: 'partial' });
+    const commands = await advised();
+    report('n1', REBOOTED);
+    expect(await advised()).toEqual(commands);
+    await scene.type(...commands);
+    expect(record()).toMatchObject({ state: 'alone', home: { nodeId: 'n1' } });
   });
 
   it('only notes a copy while it advances, and a node that a new leader has yet to hear', async () => {

@@ -65,6 +65,7 @@ export type Rule =
   // Checked by `mirrors/servers.ts` and `mirrors/evening.ts`.
   | 'home-has-writes'
   | 'one-writer'
+  | 'no-panic'
   | 'mirror-heals'
   | 'outlives-host'
   // Checked by `life_checks.ts`.

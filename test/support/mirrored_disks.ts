@@ -81,6 +81,7 @@ export function diskReport(change: Partial<DiskReport> = {}): DiskReport {
     inside: [],
     users: [],
     problem: '',
+    hangs: false,
     ...change,
   };
 }

@@ -25,6 +25,8 @@ export interface Tie {
   readonly isExclusive: boolean;
   /** A successor may run beside it. */
   readonly mayOverlap: boolean;
+  /** Its mirror has taken over, so none of its writes succeeds. On a disk that hangs, it cannot even end. */
+  readonly isFenced?: true;
 }
 
 export type TieLookup = (task: Task) => Tie | undefined;
@@ -64,7 +66,11 @@ export function tieOf(view: ReadView, task: Task, spec?: ServiceSpec): Tie | und
     return undefined;
   }
   const service = spec ?? view.get('service', task.serviceId)?.spec;
+  const isTakenOver = ({ name }: Claim) =>
+    copyOn(view, name, task.nodeId)?.state === 'left' &&
+    view.byName('mirror', name).some(({ mirror }) => mirror?.nodeId === task.nodeId);
   return {
+    ...(written.length > 0 && written.every(isTakenOver) && { isFenced: true }),
     hasHome,
     isExclusive: written.some((one) => storage(one) === 'shared' && waitsFor(one, service)),
     mayOverlap: written.every((one) => flagOf(SHARED_WRITES_LABEL, one, service)),

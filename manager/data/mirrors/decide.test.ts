@@ -12,6 +12,8 @@ interface Case {
   readonly home?: Partial<DiskReport>;
   readonly mirror?: Partial<DiskReport>;
   readonly silentMs?: number;
+  /** The home hangs, and has not noted the last order. */
+  readonly isStuck?: boolean;
   readonly ageMs?: number;
   readonly mayFailOver?: boolean;
 }
@@ -23,6 +25,7 @@ const LINKED = { link: 'connected', peerDisk: 'whole', linkId: linkIdOf(LINK_KEY
 const SERVING = { ...PRIMARY, ...LINKED };
 const PARTED = { linkId: linkIdOf(LINK_KEY) };
 const REBOOTED = { disk: 'sound' } as const;
+const HANGS = { hangs: true };
 const THIRD = { nodeId: 'n3', hostname: 'h3' };
 const PART: Decision = { kind: 'part', needsFullCopy: false };
 const PART_FOR_COPY: Decision = { kind: 'part', needsFullCopy: true };
@@ -33,9 +36,10 @@ function table(state: Partial<Mirror>, rows: readonly Row[]): void {
     const sightOf = (report: Case['home']) => ({
       report: report && diskReport(report),
       silentMs: report ? 0 : silentMs,
+      hangs: report?.hangs === true,
     });
     const decision = decide(mirrorRecord({ ...state, ...record }), {
-      home: sightOf(home),
+      home: facts.isStuck ? { report: undefined, silentMs: 0, hangs: true } : sightOf(home),
       mirror: sightOf(mirror),
       ageMs,
       mayFailOver: () => mayFailOver,
@@ -49,6 +53,12 @@ describe('alone', () =>
     ['a new disk is made when the home has opened it', { record: { isNew: true }, home: PRIMARY }, 'made'],
     ['an attached mirror is linked', { home: PRIMARY, mirror: REBOOTED }, 'link'],
     ['a link is not tried again at once', { home: PRIMARY, mirror: {}, ageMs: 0 }, 'stay'],
+    ['a mirror that hangs is not linked', { home: PRIMARY, mirror: HANGS }, 'stay'],
+    [
+      'no copy is wiped while the home hangs',
+      { record: { needsFullCopy: true }, home: { ...PRIMARY, ...HANGS }, mirror: {} },
+      'stay',
+    ],
     ['a former home must let go first', { home: PRIMARY, mirror: PRIMARY }, 'stay'],
     ['a mirror must forget an earlier copy first', { home: PRIMARY, mirror: { copy: 0 } }, 'stay'],
     ['a failed disk gets a full copy', { record: { needsFullCopy: true }, home: PRIMARY }, 'copy-anew'],
@@ -76,6 +86,11 @@ describe('copying', () =>
       { home: { ...SERVING, peerDisk: 'partial' }, mirror: LINKED },
       'stay',
     ],
+    [
+      'a home that hangs is awaited',
+      { home: { ...SERVING, ...HANGS, peerDisk: 'partial' }, mirror: { ...LINKED, disk: 'partial' } },
+      'stay',
+    ],
     ['a dead home is awaited', { mirror: { ...LINKED, link: 'waiting' } }, 'stay'],
     ['a link gets time to come up', { home: { ...SERVING, link: 'waiting' } }, 'stay'],
     [
@@ -99,6 +114,19 @@ describe('current', () =>
       { mirror: { link: 'waiting' }, silentMs: PROMOTE_AFTER_MS - 1 },
       'stay',
     ],
+    ['a home that hangs parts the two', { home: { ...SERVING, ...HANGS }, mirror: LINKED }, PART],
+    ['it keeps its link if the mirror is silent', { home: { ...SERVING, ...HANGS } }, 'stay'],
+    [
+      'it keeps its link if both hang',
+      { home: { ...SERVING, ...HANGS }, mirror: { ...LINKED, ...HANGS } },
+      'stay',
+    ],
+    [
+      'it keeps its link if the services do not fit the mirror',
+      { home: { ...SERVING, ...HANGS }, mirror: LINKED, mayFailOver: false },
+      'stay',
+    ],
+    ['a mirror that hangs parts the two', { home: SERVING, mirror: { ...LINKED, ...HANGS } }, PART],
     ['a dead home parts the two', { mirror: { link: 'waiting' } }, PART],
     ["the mirror's disk fails", { home: { ...SERVING, peerDisk: 'failed' } }, PART_FOR_COPY],
     ["the home's disk fails", { home: { ...SERVING, disk: 'failed' } }, PART_FOR_COPY],
@@ -120,6 +148,17 @@ describe('parting', () =>
       { home: { ...PRIMARY, disk: 'failed' }, mirror: PARTED },
       'fail-over',
     ],
+    ['it takes over from a home that hangs', { home: { ...PRIMARY, ...HANGS }, mirror: PARTED }, 'fail-over'],
+    ['it needs no word of such a home', { isStuck: true, mirror: PARTED }, 'fail-over'],
+    ['it must have cut the link to such a home', { isStuck: true, mirror: LINKED }, 'stay'],
+    [
+      'it must have been current beside such a home',
+      { record: { wasCurrent: false }, isStuck: true, mirror: PARTED },
+      'stay',
+    ],
+    ['a home that hangs awaits the mirror', { home: { ...PRIMARY, ...HANGS }, silentMs: 0 }, 'stay'],
+    ['it goes on if the mirror is lost', { home: { ...PRIMARY, ...HANGS } }, 'go-alone'],
+    ['a mirror that hangs does not take over', { mirror: { ...PARTED, ...HANGS } }, 'stay'],
     ['the home gets time to answer', { mirror: PARTED, silentMs: PROMOTE_AFTER_MS - 1 }, 'stay'],
     ['the services must fit the mirror', { mirror: PARTED, mayFailOver: false }, 'stay'],
     ['the mirror must have been current', { record: { wasCurrent: false }, mirror: PARTED }, 'stay'],

@@ -17,6 +17,8 @@ export interface Sight {
   readonly report: DiskReport | undefined;
   /** Since the node last answered at all. */
   readonly silentMs: number;
+  /** By a fresh report of any epoch. */
+  readonly hangs: boolean;
 }
 
 export interface Facts {
@@ -60,7 +62,7 @@ export function decide(record: Mirror, facts: Facts): Decision {
 
 /** True if writes on this node succeed. */
 export function serves(report: DiskReport | undefined): boolean {
-  return report?.isPrimary === true && report.disk === 'whole' && !report.isHeld;
+  return report?.isPrimary === true && report.disk === 'whole' && !report.isHeld && !report.hangs;
 }
 
 export function isAttached(report: DiskReport | undefined): boolean {
@@ -81,14 +83,22 @@ function whileAlone(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
   if (record.successor !== undefined) {
     return { kind: 'replace' };
   }
-  if (isAttached(mirror.report) && !mirror.report?.isPrimary && mirror.report?.copy === record.copy) {
+  const isReady = isAttached(mirror.report) && !mirror.report?.isPrimary && !mirror.hangs;
+  if (isReady && mirror.report?.copy === record.copy) {
     return ageMs >= RELINK_AFTER_MS || record.linkKey === '' ? { kind: 'link' } : STAY;
   }
   return record.mirror === undefined || ageMs >= REPLACE_AFTER_MS ? { kind: 'replace' } : STAY;
 }
 
-function whileLinked(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
+function whileLinked(record: Mirror, { home, mirror, ageMs, mayFailOver }: Facts): Decision {
   const [own, other] = [home.report, mirror.report];
+  if (home.hangs) {
+    // Without a failover, parting only harms: the link lets the writes go on as soon as the disk does.
+    const mayTakeOver = record.state === 'current' && other?.disk === 'whole' && !mirror.hangs;
+    if (mayTakeOver && mayFailOver()) {
+      return { kind: 'part', needsFullCopy: false };
+    }
+  }
   if (own === undefined) {
     // While the link stands, only skeind is silent, and the services run on.
     const isDead = home.silentMs >= PROMOTE_AFTER_MS && other !== undefined && other.link !== 'connected';
@@ -100,7 +110,7 @@ function whileLinked(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
       record.state === 'copying' && [own, other].some((one) => one?.link === 'cut' && isOnLink(record, one));
     return { kind: 'part', needsFullCopy: hasFailed || isRefused };
   }
-  if (record.successor !== undefined && serves(own)) {
+  if ((record.successor !== undefined || mirror.hangs) && serves(own)) {
     return { kind: 'part', needsFullCopy: false };
   }
   if (own.link === 'waiting') {
@@ -116,12 +126,23 @@ function whileLinked(record: Mirror, { home, mirror, ageMs }: Facts): Decision {
 
 function whileParting(record: Mirror, { home, mirror, mayFailOver }: Facts): Decision {
   const [own, other] = [home.report, mirror.report];
+  // The mirror has cut the link, so DRBD holds each write of the home that the mirror lacks. That includes one which has hung,
+  // and ends later.
+  const mayTakeOver = () =>
+    hasEveryWrite(record, other) && !other?.isPrimary && !mirror.hangs && mayFailOver();
+  if (home.hangs && mayTakeOver()) {
+    return { kind: 'fail-over' };
+  }
+  const isMirrorDue = other === undefined && mirror.silentMs < PROMOTE_AFTER_MS && !mirror.hangs;
+  if (home.hangs && record.wasCurrent && isMirrorDue) {
+    return STAY;
+  }
   // A node becomes primary only with all the data. After a reboot, its disk may have failed and missed writes.
   if (hasEveryWrite(record, own) || (own?.isPrimary && own.disk === 'whole' && own.link === 'cut')) {
     return { kind: 'go-alone' };
   }
   const hasHadItsTime = own !== undefined || home.silentMs >= PROMOTE_AFTER_MS;
-  if (hasHadItsTime && hasEveryWrite(record, other) && !other?.isPrimary && mayFailOver()) {
+  if (hasHadItsTime && mayTakeOver()) {
     return { kind: 'fail-over' };
   }
   if (own?.disk === 'failed' && !record.needsFullCopy) {

@@ -34,6 +34,7 @@ export function nextRecord(on: MirrorWriter, stored: Mirror): Mirror | undefined
   const sightOf = (end: MoveEnd | undefined): Sight => ({
     report: reportOf(places.mirrors, record, end),
     silentMs: places.mirrors.silentMs(end?.nodeId ?? ''),
+    hangs: places.mirrors.disk(end?.nodeId ?? '', record.id)?.hangs === true,
   });
   const isMirrorGone = record.mirror !== undefined && tx.get('node', record.mirror.nodeId) === undefined;
   const decision = decide(record, {

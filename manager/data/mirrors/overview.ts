@@ -9,7 +9,7 @@ import type { HomeSources } from '../homes/whereabouts.ts';
 import { hasEveryWrite, PROMOTE_AFTER_MS, serves } from './decide.ts';
 import { chooseMirrorNode, clusterProblem } from './fitness.ts';
 import { handOverProblem } from './hand_over.ts';
-import { isHeld, openChangeOf, reportOf } from '../homes/mirror_records.ts';
+import { isHeld, openChangeOf } from '../homes/mirror_records.ts';
 
 /** A copy that has not advanced for so long is a fault. */
 const STALL_MS = 120_000;
@@ -104,6 +104,9 @@ function riskOf(on: Seen): MirrorRisk | undefined {
       `skein does not know which copy is the newest. Bring back both nodes, or go on with one copy by \`skein volume promote ${word}\`, or give up both by \`skein volume mirror --off --force ${word}\``,
     );
   }
+  if (own?.hangs) {
+    return lostHomeRisk(on);
+  }
   if (own?.problem) {
     return lasting(`its home ${home.hostname} reports an error: ${own.problem}`);
   }
@@ -112,11 +115,19 @@ function riskOf(on: Seen): MirrorRisk | undefined {
   if (changing !== undefined && record.isNew) {
     return changing;
   }
-  if (own === undefined || own.disk === 'failed') {
+  // It may have been attached again since, and then looks sound.
+  const hasFailed =
+    record.state === 'parting' && record.needsFullCopy && !record.wasCurrent && !own?.isPrimary;
+  if (own === undefined || own.disk === 'failed' || hasFailed) {
     return lostHomeRisk(on);
   }
   if (!serves(own) || !own.isOpen) {
-    return linkRisk(on) ?? lasting(`its home ${home.hostname} has not opened the disk yet`);
+    // A home that goes on alone needs no word of the other node, as after a failover. Nor does one that is still primary.
+    const needsPeer = record.state !== 'alone' && !own.isPrimary && !hasEveryWrite(record, own);
+    const doing = own.isHeld
+      ? 'holds its writes until the leader lets it go on'
+      : 'has not opened the disk yet';
+    return (needsPeer ? linkRisk(on) : undefined) ?? lasting(`its home ${home.hostname} ${doing}`);
   }
   return changing !== undefined && change?.mirror.phase !== 'syncing'
     ? changing
@@ -124,33 +135,57 @@ function riskOf(on: Seen): MirrorRisk | undefined {
 }
 
 function lostHomeRisk(on: Seen): MirrorRisk {
-  const { view, places, record, word, own, other } = on;
+  const { view, record, word, own, other } = on;
   const { home, mirror } = record;
   if (own === undefined && servesUnheard(on)) {
     return lasting(
-      `skeind on its home ${home.hostname} does not answer, but the host runs and writes. If that lasts, start skeind there`,
+      `skeind on its home ${home.hostname} does not answer, but the host runs and writes. If that lasts, start skeind there. If the services stand still, power that host off`,
       SHOW_NODES,
     );
   }
-  const [fact, cure] =
-    own === undefined
-      ? [`its home ${home.hostname} does not answer`, 'Bring it back']
-      : [`the disk of its home ${home.hostname} has failed`, 'Mend the disk'];
-  if (mirror === undefined || (other?.disk !== 'whole' && other?.disk !== 'sound')) {
+  const { fact, cure, before } = homeFault(on);
+  if (mirror === undefined || other?.hangs || (other?.disk !== 'whole' && other?.disk !== 'sound')) {
     return lasting(`${fact}, and no other node answers with a whole copy. ${cure}`, SHOW_NODES);
   }
-  const isComplete =
-    record.state === 'current' || hasEveryWrite(record, reportOf(places.mirrors, record, mirror));
-  const obstacle = handOverProblem(view, record);
-  if (isComplete) {
+  if (isComplete(record, other)) {
+    const obstacle = handOverProblem(view, record);
     return obstacle === undefined
       ? lasting(`${fact}. ${mirror.hostname} takes over within ${PROMOTE_AFTER_MS / 1_000} seconds`)
       : lasting(`${fact}, and ${mirror.hostname} cannot take over, because ${obstacle}`, SHOW_NODES);
   }
   return lasting(
-    `${fact}, and the copy on ${mirror.hostname} may lack writes. ${cure}, or go on with that copy by \`skein volume promote ${word}\``,
+    `${fact}, and the copy on ${mirror.hostname} may lack writes. ${cure}, or ${before}go on with that copy by \`skein volume promote ${word}\``,
     SHOW_NODES,
   );
+}
+
+/** @returns `before`: what a person must do before a promotion of the other copy */
+function homeFault({ record: { home, state }, word, own }: Seen): Record<'fact' | 'cure' | 'before', string> {
+  if (own === undefined) {
+    return { fact: `its home ${home.hostname} does not answer`, cure: 'Bring it back', before: '' };
+  }
+  if (own.hangs) {
+    return {
+      fact: `the disk of its home ${home.hostname} hangs`,
+      cure: 'Mend the disk or restart that host',
+      before: 'power it off and ',
+    };
+  }
+  // A home that is alone tries its disk again by itself. While they part, only a person can vouch for it.
+  const vouch = `, and then run \`skein volume promote --node ${shellWord(home.hostname)} ${word}\``;
+  return {
+    fact:
+      own.disk === 'failed'
+        ? `the disk of its home ${home.hostname} has failed`
+        : `a disk has failed during a copy, so its home ${home.hostname} may lack the last writes`,
+    cure: `Mend the disk or make room on it${state === 'parting' ? vouch : ''}`,
+    before: '',
+  };
+}
+
+/** While they part, the mirror's last report may be from before it has cut the link. It is as complete then. */
+function isComplete(record: Mirror, other: DiskReport): boolean {
+  return record.state === 'current' || hasEveryWrite(record, { ...other, link: 'cut' });
 }
 
 /** Why writes do not reach a second node. */
@@ -170,6 +205,11 @@ function linkRisk(on: Seen): MirrorRisk | undefined {
     return lasting(
       `its second node ${mirror.hostname} does not answer. Bring it back, or ${way}`,
       SHOW_NODES,
+    );
+  }
+  if (other.hangs) {
+    return lasting(
+      `the disk of its second node ${mirror.hostname} hangs. Mend it, or choose another node by \`skein volume mirror --node NODE ${word}\``,
     );
   }
   if (other.problem) {

@@ -82,7 +82,7 @@ export type Promotion =
 
 /** When a task created with desired state `ready` may run. */
 export function promotion(task: Task, instance: Instance, around: Surroundings): Promotion {
-  const { nodes, now } = around;
+  const { nodes, ties, now } = around;
   const older = instance.tasks.filter(
     (other) =>
       other.id !== task.id &&
@@ -96,7 +96,7 @@ export function promotion(task: Task, instance: Instance, around: Surroundings):
     return { kind: 'wait', untilMs: dueMs };
   }
   const before = [...older, ...instance.leaving];
-  const stopping = before.filter((other) => !isStopped(other, nodes));
+  const stopping = before.filter((other) => !isStopped(other, nodes) && !ties(other)?.isFenced);
   const limitMs = Math.max(
     0,
     ...stopping.map((other) => stopBeganMs(other, task, now) + stopLimitMs(other)),

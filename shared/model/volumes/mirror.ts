@@ -11,6 +11,8 @@ export const MIRROR_SIZE = { leastBytes: 128 * MIB, mostBytes: 2 ** 40 };
 /** Each takes a TCP port, which people must open. */
 export const MAX_MIRRORS = 64;
 export const FIRST_MIRROR_PORT = 7800;
+/** Storage that ends no request for so long hangs. Network disks often stall for half of that, and then go on. */
+export const HANG_MS = 60_000;
 /** A node lists what it has of these among its plugins. */
 export const MIRROR_PLUGIN = { type: 'Mirror', kernel: 'drbd', programs: 'drbd-utils' } as const;
 

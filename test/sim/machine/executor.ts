@@ -48,6 +48,8 @@ export class Machine {
   readonly powerListeners: (() => void)[] = [];
   /** The share of preparations and starts that fail. */
   failures = 0;
+  /** True while its containers wait for a disk, so that a stop does not end them. */
+  isUnkillable = () => false;
   private readonly onStart: (task: Task) => void;
 
   /** @param onStart called when a container runs */
@@ -349,7 +351,9 @@ export class Executor {
 
   private end(id: string, code: number): void {
     const kept = this.machine.kept.get(id);
-    if (kept?.machine.stage === 'stopping') {
+    if (kept?.machine.stage === 'stopping' && this.machine.isUnkillable()) {
+      this.clock.after(GRACE_MS, () => this.end(id, code));
+    } else if (kept?.machine.stage === 'stopping') {
       kept.alive = false;
       this.dispatch(id, { kind: 'exited', code, oomKilled: false, error: '' });
     }

@@ -99,6 +99,14 @@ export class MirrorDay {
         node.isBroken = false;
       });
     },
+    'disk-hangs': (host, { forMs, dice }) => {
+      const node = this.nodes.of(host);
+      node.hang = dice < 0.5 ? 'all' : 'data';
+      // The long ones end about when the leader acts, or after it.
+      this.later(forMs * 4, () => {
+        node.hang = undefined;
+      });
+    },
     swap: () => new VolumeCommands(this.terminal).move(VOLUME, this.record?.mirror?.nodeId ?? ''),
     drain: async ({ nodeId }, { forMs }) => {
       await this.hosts.setAvailability(nodeId, 'drain');

@@ -23,7 +23,9 @@ export class SimDiskDevice implements DiskDevice {
 
   async save(kept: Kept): Promise<void> {
     const { id, node, pause } = this.surroundings;
-    await pause();
+    do {
+      await pause();
+    } while (node.hang === 'all');
     node.kept.set(id, kept);
     await pause();
   }
@@ -31,6 +33,11 @@ export class SimDiskDevice implements DiskDevice {
   status(): DiskStatus | undefined {
     const { id, node } = this.surroundings;
     return node.devices.get(id)?.status();
+  }
+
+  openRequests(): readonly string[] {
+    const { id, node } = this.surroundings;
+    return node.devices.get(id)?.hasOpenRequests() ? ['writes'] : [];
   }
 
   make(): Promise<void> {

@@ -12,11 +12,14 @@ export class MirrorMachine {
   readonly devices = new Map<Id, Drbd>();
   /** The disk below the files of mirrors gives errors. */
   isBroken = false;
-  private readonly surroundings: (id: Id) => Omit<DrbdSurroundings, 'isBroken'>;
+  /** It ends no request. `all`: the node cannot note an order either. */
+  hang: 'data' | 'all' | undefined;
+  private readonly surroundings: (id: Id) => Omit<DrbdSurroundings, 'isBroken' | 'isHung'>;
 
   constructor(machine: Machine, surroundings: MirrorMachine['surroundings']) {
     this.machine = machine;
     this.surroundings = surroundings;
+    machine.isUnkillable = () => [...this.devices.values()].some((device) => device.hasOpenRequests());
     machine.powerListeners.push(() => {
       this.devices.clear();
       for (const files of machine.data.visible.values()) {
@@ -34,7 +37,10 @@ export class MirrorMachine {
   deviceOf(id: Id): Drbd {
     const device =
       this.devices.get(id) ??
-      new Drbd({ ...this.surroundings(id), isBroken: () => this.isBroken }, this.storageOf(id));
+      new Drbd(
+        { ...this.surroundings(id), isBroken: () => this.isBroken, isHung: () => this.hang !== undefined },
+        this.storageOf(id),
+      );
     this.devices.set(id, device);
     return device;
   }

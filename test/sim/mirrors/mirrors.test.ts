@@ -1,5 +1,6 @@
 // Histories of a mirrored database. A failure names its seed, and `npm run sim -- --mirrors --seed S --shorten` replays it.
 import { describe, expect, it } from 'vitest';
+import { HANG_MS } from '../../../shared/model/volumes/mirror.ts';
 import { MIRROR_MUTANTS } from '../mutants/mirrors.ts';
 import { everyOneIsSeen } from '../mutants/seen.ts';
 import { mirrorHistory } from './history.ts';
@@ -25,6 +26,19 @@ it('the home may lose its power while the mirror goes to another node', async ()
   ] as const;
   const { violation, stats } = await mirrorHistory({ seed: 3, steps });
   expect([violation, stats.promotions]).toEqual([undefined, 0]);
+});
+
+it.each([
+  ['home', 'all of the disk', 0],
+  ['home', 'only the mirrored files', 0.9],
+  ['mirror', 'all of the disk', 0],
+] as const)('the rows go on while the %s hangs, with %s', async (who, _title, dice) => {
+  // It lasts four minutes, and the times are virtual.
+  const steps = [{ kind: 'disk-hangs', who, forMs: HANG_MS, dice, pauseMs: 0 }] as const;
+  const { violation, stats } = await mirrorHistory({ seed: 4, steps });
+  expect([violation, stats.promotions, stats.excusedRows]).toEqual([undefined, 0, 0]);
+  expect(stats.longestPauseMs).toBeGreaterThan(HANG_MS);
+  expect(stats.longestPauseMs).toBeLessThan(HANG_MS + 20_000);
 });
 
 describe('a broken mirror is seen', () => everyOneIsSeen(MIRROR_MUTANTS));

@@ -14,7 +14,7 @@ import type { Host } from '../machine/host.ts';
 import { hostOf } from '../machine/manager_process.ts';
 import { Network } from '../network/network.ts';
 import type { Simulation } from '../simulation.ts';
-import { SimClock } from '../world.ts';
+import { SimClock, Violation } from '../world.ts';
 import { SimDiskDevice } from './disk_device.ts';
 import { SimDiskFiles } from './disk_files.ts';
 import { MirrorMachine } from './mirror_machine.ts';
@@ -52,6 +52,8 @@ export class MirrorNodes {
       new MirrorMachine(machine, (id) => ({
         random: this.random,
         log: (text) => world.log(machine.name, `drbd ${text}`),
+        panic: () =>
+          world.violate(new Violation('no-panic', `${machine.name} gives up a disk with open requests`)),
         reach: ({ peerAddress }) => {
           const peer = fleet.hosts.find((host) => hostOf(host.place) === peerAddress);
           return peer && this.wires.isOpen(place, peer.place) ? this.of(peer).devices.get(id) : undefined;

@@ -26,7 +26,7 @@ interface Volume {
 
 export class Servers {
   readonly promised = new Set<number>();
-  readonly counts = { rows: 0, homes: 0, excusedRows: 0 };
+  readonly counts = { rows: 0, homes: 0, excusedRows: 0, longestPauseMs: 0 };
   /** The rows that a home acknowledged while its disk failed during a copy, until the leader knows of that failure. */
   readonly fragile = new Map<number, Host>();
   /** The one that has acknowledged last. */
@@ -36,6 +36,7 @@ export class Servers {
   private running: readonly Server[] = [];
   private starts = 0;
   private lastRow = 0;
+  private acknowledgedAt: number | undefined;
 
   constructor(simulation: Simulation, nodes: MirrorNodes) {
     this.simulation = simulation;
@@ -108,6 +109,12 @@ export class Servers {
     if (how === 'partial') {
       this.fragile.set(row, host);
     }
+    const { now } = this.simulation.world;
+    this.counts.longestPauseMs = Math.max(
+      this.counts.longestPauseMs,
+      Math.round(now - (this.acknowledgedAt ?? now)),
+    );
+    this.acknowledgedAt = now;
     this.promised.add(row);
     this.counts.rows += 1;
     this.last = server;

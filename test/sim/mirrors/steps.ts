@@ -14,6 +14,7 @@ const WEIGHTS = {
   lag: 2,
   'stale-order': 3,
   'disk-fails': 5,
+  'disk-hangs': 4,
   swap: 4,
   drain: 2,
   grow: 1,

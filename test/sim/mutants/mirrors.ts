@@ -121,6 +121,19 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
       ),
   },
   {
+    name: 'a disk is given up while it has open requests',
+    rules: ['no-panic'],
+    seed: 1,
+    mirrorSteps: [step('disk-hangs', 'home', { dice: 0.9 })],
+    breakIt: () =>
+      before<string>('takeDeviceStep', async ({ dependencies: { files, device } }, next) => {
+        if (next === 'abandon') {
+          await files.evict();
+          await device.abandon();
+        }
+      }),
+  },
+  {
     name: 'a node accepts the order of an earlier epoch',
     rules: ['home-has-writes', 'one-writer'],
     seed: 1,

@@ -28,6 +28,8 @@ export interface DiskDevice {
   save(kept: Kept): Promise<void>;
   /** Undefined while it is down. */
   status(): DiskStatus | undefined;
+  /** A text for each queue of the storage below that has open requests. It changes when one of them ends. */
+  openRequests(): readonly string[];
   /** Makes the files, or keeps them. DRBD then knows of no data in them. */
   make(sizeBytes: number): Promise<void>;
   enlarge(sizeBytes: number): Promise<void>;

@@ -2,12 +2,14 @@
 // for held writes, and only a step on the device ends that wait. It knows no kernel and no file.
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
+import type { Clock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import { same } from '../../../shared/model/same.ts';
 import { linkIdOf } from '../../../shared/mirror_link.ts';
 import type { Conversion, DiskOrder, DiskReport, DiskStatus } from '../../../shared/protocol/mirrors.ts';
-import type { DiskDevice, DiskFiles, Kept } from './api.ts';
+import type { DiskContent, DiskDevice, DiskFiles, Kept } from './api.ts';
+import { HangWatch } from './hang_watch.ts';
 import {
   type DeviceStep,
   type DiskView,
@@ -29,7 +31,10 @@ const DOWN: DiskStatus = {
   leftBytes: 0,
 };
 
+const NO_CONTENT: DiskContent = { folders: [], inside: [], users: [] };
+
 export interface MirrorDiskDependencies {
+  readonly clock: Clock;
   readonly log: Logger;
   readonly device: DiskDevice;
   readonly files: DiskFiles;
@@ -41,6 +46,7 @@ export class MirrorDisk {
   private readonly dependencies: MirrorDiskDependencies;
   private readonly saves = new WorkQueue();
   private readonly fileLane = new WorkQueue();
+  private readonly watch = new HangWatch();
   private readonly problems = { device: '', files: '' };
   private kept: Kept;
   /** The order that has come, and the one that the lanes follow. */
@@ -84,6 +90,11 @@ export class MirrorDisk {
     return this.files === 'open' && this.dependencies.device.status()?.isPrimary === true;
   }
 
+  hangs(): boolean {
+    const { device, clock } = this.dependencies;
+    return this.watch.hangs(device.openRequests(), clock.monotonic());
+  }
+
   /**
    * Resolves when both lanes rest. That may take for ever, so do not wait long.
    * @param order undefined: the leader does not know this disk yet. It is then only attached, so that its state is known
@@ -114,10 +125,14 @@ export class MirrorDisk {
   }
 
   async report(): Promise<DiskReport> {
-    const { device, files } = this.dependencies;
     const wasOpen = this.isOpen;
-    const content = await files.content();
-    // From here on nothing waits, so the status belongs to the order.
+    const content = await this.dependencies.files.content();
+    return { ...this.briefReport(), ...content, isOpen: wasOpen && this.isOpen };
+  }
+
+  /** Waits for nothing, so the status belongs to the order. It does not know the content, and so calls the disk closed. */
+  briefReport(): DiskReport {
+    const { device } = this.dependencies;
     const { sizeBytes, grownBytes, copy, liveLink } = this.kept;
     const status = device.status();
     const view = this.view();
@@ -125,14 +140,15 @@ export class MirrorDisk {
     return {
       ...placeOf(this.kept),
       ...(status ?? DOWN),
-      ...content,
+      ...NO_CONTENT,
       isSettled: isDone || (this.problems.device !== '' && this.deviceRun === undefined),
       sizeBytes,
       grownBytes,
       copy,
       linkId: status === undefined ? '' : liveLink,
-      isOpen: wasOpen && this.isOpen,
+      isOpen: false,
       problem: this.problems.device || this.problems.files,
+      hangs: this.hangs(),
     };
   }
 
@@ -238,6 +254,14 @@ export class MirrorDisk {
       case 'abandon':
         // The held writes may end as a success. A writer that has got SIGKILL tells nobody.
         await files.evict();
+        if (device.openRequests().length > 0) {
+          // The kernel panics if a request that DRBD has given up still succeeds. Held writes begin no new ones.
+          throw new SkeinError(
+            'unavailable',
+            'mirror-step-failed',
+            'its disk has not ended its last requests',
+          );
+        }
         return device.abandon();
       case 'promote':
         return device.promote(order.mode === 'alone' ? 'alone' : 'linked');

@@ -6,7 +6,13 @@ import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
-import type { Conversion, DiskOrder, MirrorSteps, NodeDisks } from '../../../shared/protocol/mirrors.ts';
+import type {
+  Conversion,
+  DiskOrder,
+  DiskReport,
+  MirrorSteps,
+  NodeDisks,
+} from '../../../shared/protocol/mirrors.ts';
 import type { DiskDevice, DiskFiles, Kept } from './api.ts';
 import { MirrorDisk } from './disk.ts';
 
@@ -27,6 +33,7 @@ export class MirrorDisks implements MirrorSteps {
   private readonly disks = new Map<Id, MirrorDisk>();
   /** The last epoch of each disk that was given up. A late order must not make that disk again. */
   private readonly givenUp = new Map<Id, number>();
+  private freeBytes = 0;
 
   /** @param stored what an earlier skeind has kept */
   constructor(dependencies: MirrorDisksDependencies, stored: readonly Kept[]) {
@@ -51,7 +58,17 @@ export class MirrorDisks implements MirrorSteps {
       [...this.disks].map(([id, disk]) => disk.follow(orders.find((order) => order.id === id))),
     );
     this.forgetGone();
+    const disks = [...this.disks.values()];
+    const hanging = disks.filter((disk) => disk.hangs());
+    if (hanging.length > 0) {
+      // Each call to a file may wait now, because writes to the node's own disk have taken all threads.
+      const reports = disks.map((disk) =>
+        hanging.includes(disk) ? disk.briefReport() : this.reportSoon(disk),
+      );
+      return { freeBytes: this.freeBytes, disks: await Promise.all(reports) };
+    }
     const freeBytes = await this.dependencies.freeBytes();
+    this.freeBytes = freeBytes;
     return { freeBytes, disks: await Promise.all([...this.disks.values()].map((disk) => disk.report())) };
   }
 
@@ -90,8 +107,14 @@ export class MirrorDisks implements MirrorSteps {
   }
 
   private add(kept: Kept): void {
-    const { log, partsOf } = this.dependencies;
-    this.disks.set(kept.id, new MirrorDisk({ log, ...partsOf(kept) }, kept));
+    const { clock, log, partsOf } = this.dependencies;
+    this.disks.set(kept.id, new MirrorDisk({ clock, log, ...partsOf(kept) }, kept));
+  }
+
+  private reportSoon(disk: MirrorDisk): Promise<DiskReport> {
+    return withTimeLimit({ clock: this.dependencies.clock, limitMs: SETTLE_MS }, (signal) =>
+      untilAborted(disk.report(), signal),
+    ).catch(() => disk.briefReport());
   }
 
   private forgetGone(): void {

@@ -9,6 +9,7 @@ import type { DiskDevice, Kept } from './api.ts';
 import { Backing } from './backing.ts';
 import { releaseLink, secureLink } from './esp_link.ts';
 import { writeKept } from './kept_file.ts';
+import { openRequestsBelow } from './open_requests.ts';
 import { statusIn } from './proc_drbd.ts';
 import { DRBDSETUP, type Run, runner } from './programs.ts';
 
@@ -80,6 +81,10 @@ export class DrbdDevice implements DiskDevice {
     const isOwn =
       existsSync(PROC) && existsSync(this.claim) && readFileSync(this.claim, 'utf8') === this.resource;
     return isOwn ? statusIn(readFileSync(PROC, 'utf8'), this.minor) : undefined;
+  }
+
+  openRequests(): readonly string[] {
+    return this.status() === undefined ? [] : openRequestsBelow(`/sys/block/drbd${this.minor}`);
   }
 
   async make(sizeBytes: number): Promise<void> {

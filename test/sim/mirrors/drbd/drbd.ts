@@ -15,6 +15,8 @@ interface Write {
   readonly end: (how: WriteEnd) => void;
   /** Undefined until it has passed a hold. */
   isLocal?: boolean;
+  /** The own disk has it, and has not answered. */
+  isOpen?: boolean;
   isSent?: boolean;
   isRemote?: boolean;
 }
@@ -28,8 +30,12 @@ interface Session {
 export interface DrbdSurroundings {
   readonly random: Random;
   readonly log: (text: string) => void;
+  /** A request that was given up has succeeded. */
+  readonly panic: () => void;
   /** True while the disk gives errors. */
   readonly isBroken: () => boolean;
+  /** True while the disk ends no request. */
+  readonly isHung: () => boolean;
   /** The device at the other end of this link, if packets get there. */
   readonly reach: (link: Link) => Drbd | undefined;
 }
@@ -68,6 +74,8 @@ export class Drbd {
   private session: Session | undefined;
   private patience = 0;
   private readonly writes: Write[] = [];
+  /** A write of the peer waits for this disk. */
+  private isPeerWaiting = false;
 
   constructor(surroundings: DrbdSurroundings, storage: Storage) {
     this.surroundings = surroundings;
@@ -93,6 +101,10 @@ export class Drbd {
       isHeld,
       leftBytes: (session?.copy?.ticksLeft ?? 0) * MIB,
     };
+  }
+
+  hasOpenRequests(): boolean {
+    return this.isPeerWaiting || this.writes.some(({ isOpen }) => isOpen);
   }
 
   /** The blocks that a reader sees. */
@@ -142,6 +154,9 @@ export class Drbd {
 
   /** By force, so the meta data stay as they are. */
   detach(): void {
+    if (this.writes.some(({ isOpen }) => isOpen)) {
+      this.surroundings.panic();
+    }
     this.disk = 'diskless';
   }
 
@@ -187,6 +202,7 @@ export class Drbd {
   // ---- the link ----
 
   tick(): void {
+    this.endOpenRequests();
     const reached = this.link && this.surroundings.reach(this.link);
     if (this.session === undefined) {
       if (reached !== undefined && reached.session === undefined && reached.reaches(this)) {
@@ -197,7 +213,11 @@ export class Drbd {
     if (reached !== undefined && reached === this.peer) {
       reached.hear(this);
       for (const write of this.writes.filter(({ isSent, isRemote }) => isSent && isRemote === undefined)) {
-        write.isRemote = reached.store(write, reached.peerDisk === 'diskless');
+        if (reached.hangs()) {
+          reached.isPeerWaiting = true;
+        } else {
+          write.isRemote = reached.store(write, reached.peerDisk === 'diskless');
+        }
       }
     }
     if (this.isInTouch()) {
@@ -287,7 +307,7 @@ export class Drbd {
   private advanceCopy(): void {
     const { session } = this;
     const copy = session?.copy;
-    if (session === undefined || copy?.source !== this) {
+    if (session === undefined || copy?.source !== this || this.hangs() || copy.target.hangs()) {
       return;
     }
     const { target } = copy;
@@ -347,11 +367,31 @@ export class Drbd {
 
   // ---- the disk ----
 
+  private hangs(): boolean {
+    return this.disk !== 'diskless' && this.surroundings.isHung();
+  }
+
+  /** They reach the disk late, also while writes are held. */
+  private endOpenRequests(): void {
+    if (this.hasOpenRequests() && !this.hangs()) {
+      this.isPeerWaiting = false;
+      for (const write of this.writes.filter(({ isOpen }) => isOpen)) {
+        write.isOpen = false;
+        write.isLocal ??= this.store(write);
+      }
+      this.advanceWrites();
+    }
+  }
+
   /** @param hasAnswers the peer's answers have arrived */
   private advanceWrites(hasAnswers = false): void {
     for (const write of this.isHeld ? [] : [...this.writes]) {
       const hasCopy = this.session?.copy !== undefined;
       write.isSent ??= this.session !== undefined && (this.peerDisk === 'up-to-date' || hasCopy);
+      if (write.isLocal === undefined && this.hangs()) {
+        write.isOpen = true;
+        continue;
+      }
       write.isLocal ??= this.store(write);
       if (write.isSent && this.session !== undefined && !(hasAnswers && write.isRemote !== undefined)) {
         continue;

@@ -29,6 +29,7 @@ export interface DiskReport {
   'inside'?: (_skein_v1_HeldVolume)[];
   'users'?: (string)[];
   'problem'?: (string);
+  'hangs'?: (boolean);
 }
 
 export interface DiskReport__Output {
@@ -57,4 +58,5 @@ export interface DiskReport__Output {
   'inside': (_skein_v1_HeldVolume__Output)[];
   'users': (string)[];
   'problem': (string);
+  'hangs': (boolean);
 }
