@@ -2,8 +2,10 @@
 import { realpath, stat } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 
+/** People unpack a newer acme.sh here when a hook has aged. So it wins over Debian's package, which is also in `PATH`. */
+const LOCAL_FOLDER = '/usr/local/share/acme.sh';
 /** Of Debian's package, of acme.sh's own installer, and of people who unpack it. */
-const ACME_SH_FOLDERS = ['/usr/share/acme.sh', '/root/.acme.sh', '/usr/local/share/acme.sh', '/opt/acme.sh'];
+const OTHER_FOLDERS = ['/usr/share/acme.sh', '/root/.acme.sh', '/opt/acme.sh'];
 const WRITABLE_BY_OTHERS = 0o022;
 const EXECUTABLE = 0o100;
 
@@ -21,7 +23,7 @@ export function hookSearchPath(env: NodeJS.ProcessEnv): string {
 
 /**
  * @param hook an absolute path, or a name of acme.sh with or without `dns_`
- * @param searchPath as in `PATH`. An acme.sh there comes first
+ * @param searchPath as in `PATH`
  */
 export async function findHook(hook: string, searchPath: string): Promise<FoundHook> {
   if (isAbsolute(hook)) {
@@ -32,7 +34,7 @@ export async function findHook(hook: string, searchPath: string): Promise<FoundH
   }
   const name = `dns_${hook.replace(/^dns_/, '')}`;
   let lacking: string | undefined;
-  for (const folder of [...searchPath.split(':').filter(isAbsolute), ...ACME_SH_FOLDERS]) {
+  for (const folder of [LOCAL_FOLDER, ...searchPath.split(':').filter(isAbsolute), ...OTHER_FOLDERS]) {
     const library = await realpath(join(folder, 'acme.sh')).catch(() => '');
     if (await fileAt(library)) {
       const path = join(dirname(library), 'dnsapi', `${name}.sh`);
@@ -44,8 +46,8 @@ export async function findHook(hook: string, searchPath: string): Promise<FoundH
   }
   return unusable(
     lacking === undefined
-      ? 'acme.sh is missing: install its package on every manager, or unpack it into /usr/local/share/acme.sh'
-      : `acme.sh has no ${lacking}: check the name in --acme-dns, or install a newer acme.sh on every manager`,
+      ? `acme.sh is missing: install its package on every manager, or unpack it into ${LOCAL_FOLDER}`
+      : `acme.sh has no ${lacking}: check the name in --acme-dns, or unpack a newer acme.sh into ${LOCAL_FOLDER} on every manager`,
   );
 }
 

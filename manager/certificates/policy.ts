@@ -38,6 +38,8 @@ const RESERVED_PART_OF_LIFE = 1 / 12;
 const CLOCK_STEP_MS = 5 * 60_000;
 /** The resolvers of Let's Encrypt remember a record so long. */
 const RECORD_CACHE_MS = 60_000;
+/** The leader sees only the nearest site of an anycast name server, and a CA asks from several regions. */
+const RECORD_SPREAD = { firstMs: 30_000, mostMs: 300_000 };
 
 /** Top-level names that are reserved, or that private networks use and ICANN does not give out. */
 const PRIVATE_NAME =
@@ -65,6 +67,15 @@ export function isLetsEncrypt({ directory }: AcmeSettings): boolean {
 /** How long an order waits after another one has used the name of its record. */
 export function recordCacheMs(settings: AcmeSettings): number {
   return isLetsEncrypt(settings) ? RECORD_CACHE_MS : 0;
+}
+
+/**
+ * How long a record must have shown before the CA is asked. Every failure doubles it, because the failure that is stored
+ * may be that of HTTP, which follows a refused record.
+ */
+export function recordSpreadMs(failure: AcmeFailure | undefined, settings: AcmeSettings): number {
+  const failures = standing(failure, settings)?.count ?? 0;
+  return Math.min(RECORD_SPREAD.firstMs * 2 ** failures, RECORD_SPREAD.mostMs);
 }
 
 export function renewalTime({ notBefore, notAfter, renewAt }: IssuedCertificate): number {

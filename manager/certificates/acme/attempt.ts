@@ -15,7 +15,15 @@ import { entryNodes } from '../../store/routes.ts';
 import { readBundle } from '../bundle.ts';
 import type { ChallengeRecords } from '../dns/records.ts';
 import { OrderError } from '../errors.ts';
-import { afterOrder, nextFailure, recordCacheMs, renewalTime, standing, usesAllowance } from '../policy.ts';
+import {
+  afterOrder,
+  nextFailure,
+  recordCacheMs,
+  recordSpreadMs,
+  renewalTime,
+  standing,
+  usesAllowance,
+} from '../policy.ts';
 import { managersKnowChallenges } from '../served.ts';
 import { requestFor } from '../signing.ts';
 import type { Challenge, OrderState } from './api.ts';
@@ -134,7 +142,11 @@ export class Attempt {
     if (settings.dns !== undefined && dns !== undefined && (dnsProblem === undefined || http === undefined)) {
       try {
         const value = createHash('sha256').update(`${dns.token}.${account.thumbprint}`).digest('base64url');
-        await records.publish(host, value, settings.dns, recordCacheMs(settings), signal);
+        const waits = {
+          cacheMs: recordCacheMs(settings),
+          spreadMs: recordSpreadMs(this.stored.failure, settings),
+        };
+        await records.publish(host, value, settings.dns, waits, signal);
         return dns;
       } catch (error) {
         if (http === undefined || signal.aborted) {

@@ -95,6 +95,48 @@ it('the CA is asked after a minute if no name server answers the leader', async 
   await servedBy('acme', WILDCARD);
 });
 
+it.each([
+  ['shop.example.com', 20_000, 1],
+  [WILDCARD, 20_000, 1],
+  [WILDCARD, 100_000, 3],
+])(
+  '%s gets its certificate if the CA sees each record %i ms after the leader',
+  async (host, lagMs, orders) => {
+    const { ca, dns, clock, route, until, skip, status } = await withHook();
+    let setAt = 0;
+    dns.afterHook = () => {
+      setAt = clock.monotonic();
+    };
+    ca.recordsOf = (name) => (clock.monotonic() - setAt >= lagMs ? dns.recordsOf(name) : []);
+    await route(host);
+    for (let failures = 1; failures < orders; failures += 1) {
+      await until(() => ca.count('check') === failures && dns.records.size === 0);
+      await skip(120_000 * 2 ** (failures - 1));
+    }
+    await until(() => status(host)?.source === 'acme');
+    expect(ca.orders.map(({ provenBy }) => provenBy)).toEqual([...Array(orders - 1).fill(undefined), 'dns']);
+  },
+);
+
+it('the wait for the record begins anew if a name server lacks it again, and under a new leader', async () => {
+  const { ca, dns, clock, lead, route, until, servedBy } = await withHook();
+  const pass = (ms: number) => {
+    const end = clock.monotonic() + ms;
+    return until(() => clock.monotonic() >= end);
+  };
+  await route(WILDCARD);
+  await until(() => dns.records.size > 0);
+  await pass(20_000);
+  dns.sighting = 'missing';
+  await pass(3_000);
+  dns.sighting = undefined;
+  await pass(20_000);
+  await lead();
+  await pass(20_000);
+  expect(ca.count('check')).toBe(0);
+  await servedBy('acme', WILDCARD);
+});
+
 it('a host outside the account is proven over HTTP, in the same order', async () => {
   const { ca, route, servedBy, tidied } = await withHook();
   await route('other.test');

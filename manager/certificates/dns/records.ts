@@ -17,12 +17,19 @@ const ARRIVAL = { everyMs: 2_000, limitMs: 600_000 };
 /** The wait instead, if a firewall keeps the leader from the zone's servers. */
 const BLIND_WAIT_MS = 60_000;
 /** Longer than three other orders can have the name. */
-const TURN = { everyMs: 250, limitMs: 3_600_000 };
+const TURN = { everyMs: 250, limitMs: 7_200_000 };
 const REMOVAL = { tries: 3, pauseMs: 5_000 };
 
 export interface RecordsDependencies extends DueLoopDependencies {
   readonly runHook: RunHook;
   readonly nameServers: NameServers;
+}
+
+export interface RecordWaits {
+  /** How long the CA remembers the record of the order that had the name before. */
+  readonly cacheMs: number;
+  /** How long the name servers must show the record before the CA is asked. */
+  readonly spreadMs: number;
 }
 
 export function recordOf(view: ReadView, host: string): ChallengeRecord | undefined {
@@ -38,15 +45,12 @@ export class ChallengeRecords {
     this.dependencies = dependencies;
   }
 
-  /**
-   * Resolves when the CA can be asked. `withdraw` must follow, also after a failure.
-   * @param cacheMs how long the CA remembers the record of the order that had the name before
-   */
+  /** Resolves when the CA can be asked. `withdraw` must follow, also after a failure. */
   async publish(
     host: string,
     value: string,
     settings: DnsSettings,
-    cacheMs: number,
+    { cacheMs, spreadMs }: RecordWaits,
     signal: AbortSignal,
   ): Promise<void> {
     const { store, clock, nameServers } = this.dependencies;
@@ -54,6 +58,7 @@ export class ChallengeRecords {
     if (same(recordOf(store.view, host), record)) {
       // An earlier leader has stored it, and may have run the hook.
       if ((await nameServers.look(record, settings, signal)) === 'shown') {
+        await this.awaitArrival(record, settings, spreadMs, signal);
         return;
       }
     } else {
@@ -64,7 +69,7 @@ export class ChallengeRecords {
       }
     }
     await this.runHook('present', record, settings, signal);
-    await this.awaitArrival(record, settings, signal);
+    await this.awaitArrival(record, settings, spreadMs, signal);
   }
 
   /** A record that cannot be removed is logged and forgotten, because it does no harm. */
@@ -129,19 +134,30 @@ export class ChallengeRecords {
   private async awaitArrival(
     record: ChallengeRecord,
     settings: DnsSettings,
+    spreadMs: number,
     signal: AbortSignal,
   ): Promise<void> {
     const { clock, nameServers } = this.dependencies;
-    let answeredAt = clock.monotonic();
-    const hasArrived = await poll({ clock, signal, ...ARRIVAL }, async () => {
+    const blindMs = Math.max(BLIND_WAIT_MS, spreadMs);
+    const limitMs = ARRIVAL.limitMs + spreadMs;
+    let missedAt = clock.monotonic();
+    let shownAt: number | undefined;
+    const hasArrived = await poll({ clock, signal, ...ARRIVAL, limitMs }, async () => {
       const sighting = await nameServers.look(record, settings, signal);
-      answeredAt = sighting === 'unknown' ? answeredAt : clock.monotonic();
-      return sighting === 'shown' || clock.monotonic() - answeredAt >= BLIND_WAIT_MS || undefined;
+      const now = clock.monotonic();
+      if (sighting === 'missing') {
+        // One address may lead to several machines, so a record that has shown can be missing again.
+        missedAt = now;
+        shownAt = undefined;
+      } else if (sighting === 'shown') {
+        shownAt ??= now;
+      }
+      return now >= (shownAt === undefined ? missedAt + blindMs : shownAt + spreadMs) || undefined;
     });
     if (!hasArrived) {
       throw new OrderError(
         'unavailable',
-        `the name servers do not show the TXT record ${record.name} after ${ARRIVAL.limitMs / 60_000} minutes: check that the hook changes the public zone. If the managers see a private zone, give --acme-dns-resolver`,
+        `the name servers do not show the TXT record ${record.name} after ${Math.floor(limitMs / 60_000)} minutes: check that the hook changes the public zone. If the managers see a private zone, give --acme-dns-resolver`,
       );
     }
   }

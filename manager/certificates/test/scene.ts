@@ -62,9 +62,10 @@ export async function scene() {
     nameServers: dns,
   };
   let loops: readonly (CertificateKeeper | Orderer)[] = [];
-  /** Keys are made in other threads, so time moves only in small steps. */
+  /** Keys are made in other threads, so time moves only in small steps. An order with a record waits for long. */
+  const step = () => clock.advance(dns.records.size > 0 ? 500 : 50);
   const until = (holds: () => unknown) =>
-    vi.waitUntil(async () => holds() || (await clock.advance(50)), { timeout: 60_000, interval: 1 });
+    vi.waitUntil(async () => holds() || (await step()), { timeout: 60_000, interval: 1 });
   const stop = async () => {
     // A pass may be waiting for its next slice of time.
     const stopped = vi.fn();
