@@ -317,7 +317,9 @@ it('a domain that moves is served by its old service, under the rules of both, u
     const { routes, redirects } = plan();
     const rules = { logins: [digest(`${routes[0]?.serviceId}:ann:x`)], allowed: ['10.1.0.0/16'] };
     expect(routes).toMatchObject([{ host: 'a.test', replicas: [{ taskId: 'old', port: 80 }], rules }]);
-    expect(redirects).toEqual([{ host: 'www.a.test', to: 'a.test' }]);
+    expect(redirects).toMatchObject([
+      { host: 'www.a.test', to: 'a.test', rules: { allowed: rules.allowed } },
+    ]);
     expect(idWord(routes[0]?.serviceId ?? '')).toBe(routes[0]?.serviceId);
   }
   await run('new');

@@ -2,7 +2,7 @@
 import { memo } from '../../shared/memo.ts';
 import { NO_FRONT } from '../../shared/model/networks/domain_rules.ts';
 import type { EntryItem, RoutedService } from '../../shared/model/networks/entry.ts';
-import type { ProxyCertificate, ProxyPlan, ProxyRoute } from '../proxy/api.ts';
+import type { ProxyCertificate, ProxyPlan, ProxyRedirect, ProxyRoute } from '../proxy/api.ts';
 
 const PORTS = 65_536;
 
@@ -27,6 +27,15 @@ const routesOf = memo(({ id, name, stack, groups, rules }: RoutedService): reado
   ),
 );
 
+function redirectsOf({ id, name, rules, redirects = [] }: RoutedService): readonly ProxyRedirect[] {
+  return redirects.map((redirect) => ({
+    ...redirect,
+    serviceId: id,
+    serviceName: name,
+    ...(rules && { rules }),
+  }));
+}
+
 const certificateOf = memo(
   ({ host, pem }: EntryItem & { readonly kind: 'certificate' }): ProxyCertificate => ({ names: [host], pem }),
 );
@@ -36,7 +45,7 @@ function namesOf(services: readonly RoutedService[]): Required<Pick<ProxyPlan, '
   const own = services.filter(({ isLent }) => !isLent);
   const lent = services.filter(({ isLent }) => isLent);
   const routes = own.flatMap(routesOf);
-  const redirects = own.flatMap((service) => service.redirects ?? []);
+  const redirects = own.flatMap(redirectsOf);
   if (lent.length === 0) {
     return { routes, redirects };
   }
@@ -49,7 +58,7 @@ function namesOf(services: readonly RoutedService[]): Required<Pick<ProxyPlan, '
     }
   }
   const taken = new Set([...redirected, ...[...chosen.values()].map(({ host }) => host)]);
-  const standIns = lent.flatMap((service) => service.redirects ?? []).filter(({ host }) => !taken.has(host));
+  const standIns = lent.flatMap(redirectsOf).filter(({ host }) => !taken.has(host));
   return { routes: [...chosen.values()], redirects: [...redirects, ...standIns] };
 }
 

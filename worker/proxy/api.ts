@@ -27,6 +27,9 @@ export interface ProxyRoute {
   readonly rules?: DomainRules;
 }
 
+/** Its answers have the headers of its service. */
+export type ProxyRedirect = Redirect & Pick<ProxyRoute, 'serviceId' | 'serviceName' | 'rules'>;
+
 export interface ProxyCertificate {
   /** It is served for these names alone. A name belongs to one certificate, and an exact name wins over a wildcard. */
   readonly names: readonly string[];
@@ -46,7 +49,7 @@ export interface ProxyPlan {
   /** The challenges that the proxy answers. Others go to the applications. Absent under a leader of 1.1.0: it answers all. */
   readonly tokens?: readonly string[];
   /** A host here has no route. */
-  readonly redirects?: readonly Redirect[];
+  readonly redirects?: readonly ProxyRedirect[];
   /** Absent: `NO_FRONT`. */
   readonly front?: Front;
 }

@@ -75,7 +75,8 @@ defaults
   timeout connect 2s
   timeout check 2s
   timeout http-request 30s
-  timeout http-keep-alive 15m
+  # A balancer must close first, or its request may meet a closing connection. Cloudflare waits 15 minutes.
+  timeout http-keep-alive 16m
   timeout client 1h
   timeout server 1h
   timeout tunnel 24h

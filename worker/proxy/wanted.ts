@@ -84,9 +84,14 @@ export interface Wanted {
 export const wantedOf = memo((plan: ProxyPlan): Wanted => {
   const routes = new Map<string, WantedRoute>();
   const problems: string[] = [];
-  for (const { host, to } of plan.redirects ?? []) {
+  // While a domain moves, a service may have a redirect and no route.
+  const wordsByService = new Map<string, RuleWords>();
+  for (const redirect of plan.redirects ?? []) {
+    const { host, to, rules = NO_RULES } = redirect;
     if (HOST.test(host) && HOST.test(to)) {
-      routes.set(`${host}/`, { owner: '', value: redirectValue(to), isGuarded: false });
+      const service = idWord(redirect.serviceId);
+      routes.set(`${host}/`, { owner: '', value: redirectValue(service, rules, to), isGuarded: false });
+      wordsByService.set(service, ruleWordsOf(rules, redirect));
     } else {
       problems.push(`the redirect from ${JSON.stringify(host)} is not valid: change its service`);
     }
@@ -94,11 +99,12 @@ export const wantedOf = memo((plan: ProxyPlan): Wanted => {
   const valid = plan.routes.map(routeWords).filter((words) => words !== undefined);
   for (const words of valid) {
     routes.set(words.key, words);
+    wordsByService.set(words.service, words.ruleWords);
   }
   for (const { host, path } of plan.routes.filter((route) => routeWords(route) === undefined)) {
     problems.push(`the route ${JSON.stringify(host + path)} is not valid: change its service`);
   }
-  const services = [...new Map(valid.map(({ service, ruleWords }) => [service, ruleWords])).values()];
+  const services = [...wordsByService.values()];
   const merged = (part: (words: RuleWords) => Entries) =>
     new Map(services.flatMap((words) => [...part(words)]));
   const grpcHosts = new Set(valid.filter(({ isGrpc }) => isGrpc).map(({ host }) => host));
@@ -159,7 +165,7 @@ type RuleWords = ReturnType<typeof ruleWordsOf>;
 
 /** With a bad header or page, the service is served without its headers and page. Its guards hold. */
 const ruleWordsOf = memoWith(
-  (rules: DomainRules, { serviceId, serviceName }: ProxyRoute) => {
+  (rules: DomainRules, { serviceId, serviceName }: Pick<ProxyRoute, 'serviceId' | 'serviceName'>) => {
     const service = idWord(serviceId);
     const problem = answerProblem(rules);
     const answers = problem === undefined ? rules : NO_RULES;

@@ -29,7 +29,6 @@ const TLS = `ssl crt ${FILE.fallbackCertificate} crt-list ${FILE.certificates}`;
 export const EDGE = `frontend http
   bind "$LISTENERS_80"
   maxconn 10000
-  timeout http-keep-alive 30s
   ${EXPECT_PROXY_PROTOCOL}
   ${HAND_OVER}
 

@@ -34,10 +34,13 @@ function hexPrefixes({ family, base, length }: Cidr): readonly string[] {
   });
 }
 
-/** A stripped prefix would turn the path of a challenge into another one. */
+/**
+ * A stripped prefix would turn the path of a challenge into another one.
+ * An unknown client has no address, and so no entry. Its proxy's address may well lie in an allowed range.
+ */
 export const GUARDS = String.raw`http-request set-var(req.exempt) bool(true) if challenge !${has('strip')}
   acl exempt var(req.exempt) -m found
-  http-request set-var(req.address) 'var(txn.client),hex,regsub(^,6),regsub("^6(?:0{20}FFFF)?(.{8})$","4\1")' if ${has('allow')}
+  http-request set-var(req.address) 'var(txn.client),hex,regsub(^,6),regsub("^6(?:0{20}FFFF)?(.{8})$","4\1")' if ${has('allow')} !unknown
   http-request return status 403 content-type text/plain string "Your address may not use this site.\n" if ${has('allow')} !exempt !{ var(txn.service),concat(:,req.address),map_beg(${MAP.allowed}) -m found }
   http-request set-var(req.login) 'req.fhdr(authorization),word(2," "),b64dec' if ${has('login')} { req.fhdr(authorization) -m beg -i 'basic ' }
   http-request return status 401 content-type text/plain string "This site needs a login.\n" hdr www-authenticate 'Basic realm="%[var(txn.host)]", charset="UTF-8"' if ${has('login')} !exempt !{ var(txn.service),concat(:,req.login),sha2(256),hex,concat(:,txn.service),map(${MAP.logins}) -m found }

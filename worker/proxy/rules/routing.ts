@@ -30,9 +30,9 @@ export function routeValue({ service, rules, depth, prefix, isWildcard }: RouteF
   return [service, words.map(([word]) => word).join('+'), depth, prefix].join('|');
 }
 
-/** It has the other host in the place of the service. */
-export function redirectValue(to: string): string {
-  return `${to}|redirect|1|`;
+/** It has the other host in the place of the prefix. Of the service's rules, only the headers hold. */
+export function redirectValue(service: string, { headers }: DomainRules, to: string): string {
+  return [service, headers.length > 0 ? 'redirect+headers' : 'redirect', 1, to].join('|');
 }
 
 /** A condition: the request's route has this flag. */
@@ -55,9 +55,9 @@ export const FIND_ROUTE = String.raw`http-request set-var(req.route) var(txn.hos
   http-request set-var(req.route) 'var(txn.host),regsub("^[^.]+",*),concat(,req.path,/),map_beg(${FILE.routes})' if !routed
   http-request return status 404 content-type text/plain string "No service has this address.\n" if !routed
   http-request set-var(txn.flags) var(req.route),field(3,|)
-  http-request redirect code 308 location https://%[var(req.route),field(2,|)]%[pathq] if ${has('redirect')}
-  http-request set-var(txn.backend) var(req.route),field(1,|)
   http-request set-var(txn.service) var(req.route),field(2,|)
+  http-request redirect code 308 location https://%[var(req.route),field(5,|)]%[pathq] if ${has('redirect')}
+  http-request set-var(txn.backend) var(req.route),field(1,|)
   http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if !secure !${has('plain')} !challenge`;
 
 /** No converter cuts by a variable length. So the prefix is put before the path, and a back reference finds it again. */

@@ -1,12 +1,13 @@
 // The real HAProxy behind a CDN or a balancer, for which a second HAProxy stands in. Also the paths that it answers itself.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { inNamespace } from '../../kernel/namespace.ts';
+import { FILE } from '../names.ts';
 import { HEALTH_PATH } from '../rules/well_known.ts';
-import { ALL_PROGRAMS, canRun, Rig, route, ruled } from './rig.ts';
+import { ALL_PROGRAMS, canRun, Rig, redirect, route, ruled } from './rig.ts';
 
 const CDN = '10.9.0.1';
 const CLIENT = '192.0.2.7';
@@ -69,6 +70,72 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     expect(await rig.who('b.test', { agent, headers: { 'x-forwarded-proto': 'https' } })).toBe(403);
   });
 
+  test('a client is read in every usual form, and one that cannot be read passes no allow list', async () => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    const routes = [
+      route('a.test', 'web', web),
+      ruled(route('all.test', 'all', web), { allowed: ['0.0.0.0/0', '::/0'] }),
+      ruled(route('inner.test', 'inner', web), { allowed: TRUSTED }),
+    ];
+    await rig.apply(routes, { front: { trusted: TRUSTED, speaksProxyProtocol: false } });
+    const agent = rig.agent(() => rig.tcp(80, rig.own(CDN)));
+    /** What the open site is told, and what the two allow lists say. */
+    const outcome = async (named: Readonly<Record<string, string>>) => {
+      const question = { agent, headers: { 'x-forwarded-proto': 'https', ...named } };
+      await rig.ask('a.test', question);
+      const told = web.seen.at(-1)?.headers['x-forwarded-for'];
+      return [told, await rig.who('all.test', question), await rig.who('inner.test', question)];
+    };
+    const expectChain = async (chain: string, expected: readonly unknown[]) =>
+      expect.soft(await outcome({ 'x-forwarded-for': chain }), chain).toEqual(expected);
+
+    const forms = {
+      [CLIENT]: [CLIENT, `${CLIENT}:50000`, `"${CLIENT}:80"`],
+      [`::ffff:${CLIENT}`]: [`[::ffff:${CLIENT}]:1`, `::ffff:${CLIENT}:443`],
+      'fd00::9': ['FD00::9', '[fd00::9]', '[fd00::9]:443', '"[fd00::9]:443"', 'fd00::9:50000'],
+      'fd00::9:443': ['fd00::9:443'],
+      'fe80::9': ['fe80::9%eth0', '[fe80::9%12]:443'],
+      '1:2:3:4:5:6:7:8': ['1:2:3:4:5:6:7:8', '1:2:3:4:5:6:7:8:443'],
+    };
+    for (const [client, spellings] of Object.entries(forms)) {
+      for (const form of spellings) {
+        await expectChain(form, [client, 'web', 403]);
+        await expectChain(`10.9.1.1,${form} , [fd09::1]:80, 10.9.3.3:80`, [client, 'web', 403]);
+      }
+    }
+    for (const form of [
+      'unknown',
+      '_hidden',
+      'a.test',
+      '[fd00::9',
+      '[fd00::9]:x',
+      '1.2.3',
+      '1.2.3.256',
+      '"',
+    ]) {
+      await expectChain(form, [CDN, 403, 403]);
+      await expectChain(`10.9.1.1, ${form}, 10.9.3.3`, ['10.9.3.3', 403, 403]);
+      await expectChain(`${form}, ${CLIENT}`, [CLIENT, 'web', 403]);
+    }
+    await expectChain('', [CDN, 403, 403]);
+    await expectChain(`${CLIENT}${', 10.9.3.3'.repeat(7)}`, [CLIENT, 'web', 403]);
+    await expectChain(`${CLIENT}${', 10.9.3.3'.repeat(8)}`, ['10.9.3.3', 403, 403]);
+    expect(await outcome({ forwarded: `for=${CLIENT}` })).toEqual([CDN, 403, 403]);
+    expect(await outcome({ 'x-real-ip': CLIENT })).toEqual([CDN, 403, 403]);
+    // A client may lie in a trusted range, and a proxy may ask for itself.
+    const inner = { 'x-forwarded-for': '10.9.3.3', 'x-real-ip': '10.9.3.3' };
+    expect(await outcome(inner)).toEqual(['10.9.3.3', 'web', 'web']);
+    expect(await outcome({})).toEqual([CDN, 'web', 'web']);
+  });
+
+  test('no port closes an idle connection before a CDN does, after 15 minutes', async () => {
+    const rig = new Rig(program);
+    await rig.apply([route('a.test', 'web')]);
+    const config = readFileSync(join(rig.directory, FILE.config), 'utf8');
+    expect(config.match(/(?<=timeout http-keep-alive ).*/g)).toEqual(['16m']);
+  });
+
   test('a balancer names the client by the PROXY protocol, and strangers cannot', async () => {
     const rig = new Rig(program);
     const web = rig.replica('web');
@@ -102,7 +169,7 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
   test("the cluster's challenges pass all rules on both ports, and others reach the application", async () => {
     const rig = new Rig(program);
     const routes = [ruled(route('a.test', 'web', rig.replica('web')), { logins: [], allowed: [] })];
-    const rest = { thumbprint: 'print', redirects: [{ host: 'www.test', to: 'a.test' }] };
+    const rest = { thumbprint: 'print', redirects: [redirect('www.test', route('a.test', 'web'))] };
     const answers = async (way: object) => [
       await rig.who('a.test/.well-known/acme-challenge/ours', way),
       await rig.who('www.test/.well-known/acme-challenge/ours', way),

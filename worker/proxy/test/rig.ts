@@ -19,7 +19,7 @@ import { selfSigned } from '../../../test/support/self_signed.ts';
 import { createNamespace, inNamespace, removeNamespace } from '../../kernel/namespace.ts';
 import { connectSocket, openSocket } from '../../kernel/sockets/socket.ts';
 import { identifyProcess } from '../../runtime/host/process_identity.ts';
-import type { ProxyCertificate, ProxyPlan, ProxyReplica, ProxyRoute } from '../api.ts';
+import type { ProxyCertificate, ProxyPlan, ProxyRedirect, ProxyReplica, ProxyRoute } from '../api.ts';
 import { CommandSocket } from '../command_socket.ts';
 import { type DriverOptions, HaproxyDriver } from '../driver.ts';
 
@@ -55,6 +55,11 @@ export function route(address: string, service: string, ...replicas: readonly Pr
 
 export function ruled(plain: ProxyRoute, rules: Partial<DomainRules>): ProxyRoute {
   return { ...plain, rules: { ...NO_RULES, ...rules } };
+}
+
+export function redirect(host: string, to: ProxyRoute): ProxyRedirect {
+  const { serviceId, serviceName, rules = NO_RULES } = to;
+  return { host, to: to.host, serviceId, serviceName, rules };
 }
 
 /** @param login `USER:PASSWORD` */

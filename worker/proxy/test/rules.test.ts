@@ -2,7 +2,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HEADERS_MAX_BYTES, PAGE_MAX_BYTES } from '../rules/answers.ts';
-import { ALL_PROGRAMS, basic, canRun, echo, loginDigest, manyRoutes, Rig, route, ruled } from './rig.ts';
+import {
+  ALL_PROGRAMS,
+  basic,
+  canRun,
+  echo,
+  loginDigest,
+  manyRoutes,
+  Rig,
+  redirect,
+  route,
+  ruled,
+} from './rig.ts';
 
 const HSTS = { name: 'Strict-Transport-Security', value: 'max-age=60; preload' };
 
@@ -14,7 +25,7 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     const web = rig.replica('web');
     const plain = { agent: rig.agent(() => rig.tcp(80)) };
     const routes = [ruled(route('a.test', 'web', web), { servesHttp: true }), route('*.a.test', 'any', web)];
-    await rig.apply(routes, { redirects: [{ host: 'www.a.test', to: 'a.test' }] });
+    await rig.apply(routes, { redirects: [redirect('www.a.test', route('a.test', 'web'))] });
     for (const way of [{}, plain]) {
       expect(await rig.ask('WWW.a.test:8/x%20y?z=1', way)).toMatchObject({
         status: 308,
@@ -61,10 +72,16 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     ];
     await rig.apply([route('a.test', 'web', web)]);
     const worker = await rig.workerPid();
-    await rig.apply([site, ...others]);
+    // Its service has no route, and its guards are not those of the redirect.
+    const lent = ruled(route('a.test', 'lent'), { headers, logins: [], allowed: [] });
+    await rig.apply([site, ...others], {
+      redirects: [redirect('www.test', site), redirect('old.test', lent)],
+    });
     const expected = {
       'a.test/close': 502,
       'a.test': 200,
+      'www.test': 308,
+      'old.test': 308,
       'login.test': 401,
       'allow.test': 403,
       'stopped.test': 503,
@@ -78,8 +95,11 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
       expect(answer.headers).not.toHaveProperty('server');
     }
     expect((await rig.ask('b.test')).headers).toMatchObject({ server: 'app', 'x-frame-options': 'one, two' });
-    const plain = await rig.ask('a.test', { agent: rig.agent(() => rig.tcp(80)) });
-    expect(plain.headers).not.toHaveProperty('strict-transport-security');
+    for (const host of ['a.test', 'www.test']) {
+      const plain = await rig.ask(host, { agent: rig.agent(() => rig.tcp(80)) });
+      expect(plain.headers).toMatchObject({ 'x-frame-options': 'DENY' });
+      expect(plain.headers).not.toHaveProperty('strict-transport-security');
+    }
     expect(await rig.workerPid()).toBe(worker);
 
     const websocket = await rig.websocket('a.test');
