@@ -277,6 +277,15 @@ describe('the removal of a node', () => {
   });
 });
 
+it('a task whose constraint names the dead node of released data is told to drop that constraint', async () => {
+  await scene.create('db', using(['data'], 'node.id==n2'));
+  await scene.setNode('n2', { state: 'down' });
+  await scene.type('skein volume release data');
+  expect(commandsOf('give-up')).toEqual(['skein service update -d --constraint-rm node.id==n2 db']);
+  await scene.type(...commandsOf('give-up'));
+  expect(scene.where()).toMatch(/^n[13]$/);
+});
+
 describe('the doctor offers to delete a left copy', () => {
   it('after moves, while the home is up', async () => {
     await database();

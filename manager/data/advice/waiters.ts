@@ -9,7 +9,7 @@ import { choiceWays, foundWays, homeWays, silentWriterWays, troubleWays, waysTex
 import type { AdviceSources } from './advice_case.ts';
 import { isNodeAway } from '../homes/absent_nodes.ts';
 import { claimsOf, homeClaims, isAtHome, tieOf } from '../homes/claims.ts';
-import { destinationOf } from '../homes/destination.ts';
+import { destinationOf, isSomewhere } from '../homes/destination.ts';
 import { bindingCopies, isOnNode, writerOf } from '../homes/records.ts';
 import { choiceFact, foundFact, homeFact, silentWriterFact } from '../words/waits.ts';
 import { allows, constraintsOf, type Site, siteOf, type Whereabouts } from '../homes/whereabouts.ts';
@@ -74,15 +74,21 @@ export function dataWaitOf(sources: AdviceSources, task: Task): DataWait | undef
   const text = task.status.error;
   return home !== undefined && names.length === homes.length
     ? { task, node: home.hostname, text, ways: homeWays(sources, home, names) }
-    : { task, node: '', text, ways: storedChoice(sources, task) };
+    : { task, node: '', text, ways: storedWays(sources, task) };
 }
 
 /** The ways that the scheduler has put into the text. Only the leader knows the copies that have no record. */
-function storedChoice({ view, places }: AdviceSources, task: Task): readonly Way[] {
+function storedWays({ view, places }: AdviceSources, task: Task): readonly Way[] {
   const destination = places && destinationOf({ view, places }, task);
-  return destination === undefined || destination.kind === 'free'
-    ? []
-    : choiceWays(view, task, destination.data);
+  if (destination === undefined || destination.kind === 'free') {
+    return [];
+  }
+  if (destination.kind !== 'home') {
+    return choiceWays(view, task, destination.data);
+  }
+  // A constraint names the node of a copy that is no home any more, as after a release.
+  const names = destination.data.filter(isSomewhere).map(({ name }) => name);
+  return homeWays({ view, asker: task }, destination.site, names);
 }
 
 /** Why a task that has a node does not serve. Undefined unless it waits for a node that is down. */
