@@ -281,7 +281,7 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     session.hasLeft = true;
     if (this.sessions.get(session.nodeId) === session) {
       this.liveness.forget(session.nodeId);
-      this.markDown(session.nodeId);
+      this.markDown(session.nodeId, { hasLeft: true });
     }
   }
 
@@ -407,9 +407,9 @@ export class Dispatcher implements DispatcherService, ChannelAnnouncer, Startabl
     this.markDown(nodeId);
   }
 
-  private markDown(nodeId: Id): void {
+  private markDown(nodeId: Id, { hasLeft = false } = {}): void {
     const isLost = () => this.leaderState !== undefined && !this.liveness.isExpected(nodeId);
-    writeDown(this.store, nodeId, isLost).catch((error: unknown) => {
+    writeDown(this.store, nodeId, isLost, hasLeft).catch((error: unknown) => {
       this.dependencies.log.warn(
         { node: nodeId, error: errorMessage(error) },
         'a lost node could not be marked as down',

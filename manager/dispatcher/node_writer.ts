@@ -99,12 +99,22 @@ export async function writeLeaving(store: Store, nodeId: Id): Promise<void> {
   });
 }
 
-/** @param isLost called inside the transaction, because the node may have come back meanwhile */
-export async function writeDown(store: Store, nodeId: Id, isLost: () => boolean): Promise<void> {
+/**
+ * @param isLost called inside the transaction, because the node may have come back meanwhile
+ * @param hasLeft it has said farewell. That is stored, because the node may be the leader itself
+ */
+export async function writeDown(
+  store: Store,
+  nodeId: Id,
+  isLost: () => boolean,
+  hasLeft: boolean,
+): Promise<void> {
   await store.update((tx) => {
     const node = tx.get('node', nodeId);
     if (node !== undefined && isLost()) {
-      write(tx, node, { ...node, status: { ...node.status, state: 'down', message: 'heartbeat failure' } });
+      const keepsFarewell = hasLeft && managerUpgradeProblem(tx.managers(), 'data-rules', '') === undefined;
+      const status = { ...node.status, state: 'down', message: 'heartbeat failure' } as const;
+      write(tx, node, { ...node, status: keepsFarewell ? { ...status, hasLeft } : status });
     }
   });
 }

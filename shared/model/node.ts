@@ -51,6 +51,8 @@ export interface NodeStatus {
   readonly message: string;
   /** Address the node's connection came from, or the one it advertises. */
   readonly address: string;
+  /** It is down by its own word: its machine stops, or it leaves the cluster. */
+  readonly hasLeft?: true;
 }
 
 export type RaftReachability = 'unknown' | 'unreachable' | 'reachable';

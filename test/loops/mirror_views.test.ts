@@ -7,6 +7,8 @@ import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { mirrorMetrics } from '../../manager/watch/metrics/mirror_metrics.ts';
 import { handOver } from '../../manager/data/mirrors/hand_over.ts';
 import { learned } from '../../manager/data/mirrors/learn.ts';
+import { nextRecord } from '../../manager/data/mirrors/next_record.ts';
+import { seededRandom } from '../../shared/random.ts';
 import { countsOn } from '../../manager/data/homes/counts.ts';
 import type { MarkOrder } from '../../shared/model/volumes/mark.ts';
 import { inNextEpoch, originAtHome, putMirror } from '../../manager/data/homes/mirror_records.ts';
@@ -137,6 +139,40 @@ async function judged() {
     alerts: alerts.filter(({ finding }) => finding.check === 'mirrors'),
   };
 }
+
+describe('a home that is down', () => {
+  const next = async () => {
+    await scene.store.update((tx) => {
+      putMirror(tx, nextRecord({ tx, places: scene.volumes, random: seededRandom(1) }, record()) ?? record());
+    });
+    return `${record().state} on ${record().home.nodeId}`;
+  };
+  const goDown = (status: { readonly hasLeft?: true }) =>
+    scene.store.update((tx) => {
+      const node = tx.get('node', 'n1') ?? expect.fail('no node');
+      tx.update('node', { ...node, status: { ...node.status, ...status, state: 'down' } });
+    });
+
+  it('hands over as soon as the link ends, if it has said farewell', async () => {
+    await mirrored();
+    report('n1', { inside: record().held });
+    await goDown({ hasLeft: true });
+    report('n2');
+    expect(await next()).toBe('current on n1');
+    report('n2', { link: 'waiting' });
+    expect(await next()).toBe('parting on n1');
+    report('n2', { ...CUT, linkId: linkIdOf(LINK_KEY) });
+    expect(await next()).toBe('alone on n2');
+  });
+
+  it('is awaited otherwise', async () => {
+    await mirrored();
+    scene.volumes.mirrors.begin(() => scene.clock.monotonic());
+    await goDown({});
+    report('n2', { link: 'waiting' });
+    expect(await next()).toBe('current on n1');
+  });
+});
 
 describe('the list of data', () => {
   it('has a line for the second node, with the progress of the copy', async () => {

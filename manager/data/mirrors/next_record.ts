@@ -19,6 +19,8 @@ import {
 } from '../homes/mirror_records.ts';
 
 const KEY_BYTES = 32;
+/** A home whose machine stops in order will not answer again soon. The mirror takes over as soon as the link ends. */
+const LEFT: Sight = { report: undefined, silentMs: Number.POSITIVE_INFINITY, hangs: false };
 
 export interface MirrorWriter extends HomeWriter {
   readonly random: Random;
@@ -36,9 +38,10 @@ export function nextRecord(on: MirrorWriter, stored: Mirror): Mirror | undefined
     silentMs: places.mirrors.silentMs(end?.nodeId ?? ''),
     hangs: places.mirrors.disk(end?.nodeId ?? '', record.id)?.hangs === true,
   });
+  const hasHomeLeft = tx.get('node', record.home.nodeId)?.status.hasLeft === true;
   const isMirrorGone = record.mirror !== undefined && tx.get('node', record.mirror.nodeId) === undefined;
   const decision = decide(record, {
-    home: sightOf(record.home),
+    home: hasHomeLeft ? LEFT : sightOf(record.home),
     mirror: sightOf(record.mirror),
     ageMs: isMirrorGone ? REPLACE_AFTER_MS : tx.now - record.changedAt,
     mayFailOver: () => handOverProblem(tx, record) === undefined,

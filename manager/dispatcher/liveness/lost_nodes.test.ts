@@ -99,14 +99,16 @@ describe('heartbeats', () => {
     expect(view.get('node', 'n1')?.status.state).toBe('ready');
   });
 
-  it('a node that says farewell is down at once', async () => {
+  it('a node that says farewell is down at once, and that is kept until it returns', async () => {
     const { connect, view } = await setUpCluster(1);
     const agent = await connect('n1');
     agent.leave();
     await settle();
     agent.cut();
     await settle();
-    expect(view.get('node', 'n1')?.status.state).toBe('down');
+    expect(view.get('node', 'n1')?.status).toMatchObject({ state: 'down', hasLeft: true });
+    await connect('n1');
+    expect(view.get('node', 'n1')?.status.hasLeft).toBeUndefined();
   });
 
   it('a node that says it will leave is drained first', async () => {

@@ -143,7 +143,12 @@ export function decodeNodeDescription(wire: NodeDescription__Output): NodeDescri
 }
 
 function encodeNodeStatus(status: NodeStatus): Encoded<NodeStatus__Output> {
-  return { state: nodeState.encode(status.state), message: status.message, address: status.address };
+  return {
+    state: nodeState.encode(status.state),
+    message: status.message,
+    address: status.address,
+    hasLeft: status.hasLeft,
+  };
 }
 
 function decodeNodeStatus(wire: NodeStatus__Output): NodeStatus {
@@ -151,6 +156,7 @@ function decodeNodeStatus(wire: NodeStatus__Output): NodeStatus {
     state: nodeState.decode(wire.state, 'NodeStatus.state'),
     message: wire.message,
     address: wire.address,
+    ...(wire.hasLeft === true && { hasLeft: true }),
   };
 }
 

@@ -453,11 +453,15 @@ export const node: Arbitrary<Node> = record<Node>(
     drainDeadline: time,
     role: nodeRole,
     description: nodeDescription,
-    status: record<Node['status']>({
-      state: fc.constantFrom('unknown', 'down', 'ready', 'disconnected'),
-      message: text,
-      address: text,
-    }),
+    status: record<Node['status']>(
+      {
+        state: fc.constantFrom('unknown', 'down', 'ready', 'disconnected'),
+        message: text,
+        address: text,
+        hasLeft: fc.constant(true),
+      },
+      ['hasLeft'],
+    ),
     managerStatus: record<NonNullable<Node['managerStatus']>>(
       {
         raftId: count,

@@ -6,10 +6,14 @@ export interface NodeStatus {
   'state'?: (_skein_v1_NodeState);
   'message'?: (string);
   'address'?: (string);
+  'hasLeft'?: (boolean);
+  '_hasLeft'?: "hasLeft";
 }
 
 export interface NodeStatus__Output {
   'state': (_skein_v1_NodeState__Output);
   'message': (string);
   'address': (string);
+  'hasLeft'?: (boolean);
+  '_hasLeft'?: "hasLeft";
 }
