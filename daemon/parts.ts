@@ -39,7 +39,7 @@ import { DataMarks } from '../worker/volume/marks/data_marks.ts';
 import { DiskMarkStorage } from '../worker/volume/marks/disk_storage.ts';
 import { pluginFolders } from '../worker/volume/plugins/discovery.ts';
 import { NodeMirrors } from '../worker/volume/mirror/node_mirrors.ts';
-import { killUsers } from './workload/kill_users.ts';
+import { killHolders, killUsers } from './workload/kill_users.ts';
 import { VolumeMoves } from '../worker/volume/move/volume_moves.ts';
 import { SKEIN_VERSION } from './api/version.ts';
 import { Backups } from './backup/backups.ts';
@@ -168,7 +168,14 @@ export function createParts(dependencies: PartsDependencies, options: DaemonOpti
     },
   );
   const mirrors = new NodeMirrors(
-    { clock, random, log: volumeLog, volumes, killUsers: (paths) => killUsers(runtime, paths) },
+    {
+      clock,
+      random,
+      log: volumeLog,
+      volumes,
+      killUsers: (paths) => killUsers(runtime, paths),
+      killHolders: (paths, device) => killHolders(runtime, paths, device),
+    },
     options,
   );
   const { measures, counting } = createMeasures(clock, runtime);

@@ -53,6 +53,7 @@ fi
 if [ "${1:-}" = --test ]; then
   ensure_packages qemu-system-x86 mmdebstrap e2fsprogs || say "qemu cannot be installed: test/run.sh will skip the tests on virtual machines"
   ensure_packages qemu-system-arm || say "qemu for arm64 cannot be installed: the long run will skip its test"
+  ensure_packages btrfs-progs || say "btrfs-progs cannot be installed: the tests of a mirror's room will skip btrfs"
 fi
 
 # The compatibility tests use the docker command. Debian's package has a daemon too, which must not be installed here. So

@@ -37,6 +37,24 @@ describe('volumes that the image declares', () => {
   });
 });
 
+describe('a bind', () => {
+  it.each([
+    ['/', undefined, 'rslave'],
+    ['/var/lib/', undefined, 'rslave'],
+    ['/var/lib/skt/volumes', undefined, 'rslave'],
+    ['/var/lib/sk', undefined, 'rprivate'],
+    ['/srv', undefined, 'rprivate'],
+    ['/', 'rprivate', 'rprivate'],
+  ] as const)('of %s that asks for %s is %s', async (source, asked, propagation) => {
+    const volumes = new LocalVolumes({ clock: systemClock, log: silentLogger }, { root: '/var/lib/skt' });
+    const bind = { nonRecursive: false, createMountpoint: false, ...(asked && { propagation: asked }) };
+    const mounts = [{ type: 'bind', source, target: '/host', readOnly: true, bind } as const];
+    expect(await resolveMounts(volumes, 'c1', { ...EMPTY_SPEC, mounts }, [], never)).toMatchObject([
+      { propagation },
+    ]);
+  });
+});
+
 describe.runIf(able)('a new volume', () => {
   let host: BusyboxHost;
   beforeEach(() => {

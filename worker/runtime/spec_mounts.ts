@@ -28,7 +28,7 @@ export async function resolveMounts(
   const resolved: HostMount[] = [];
   for (const mount of declaredMounts(spec, imageVolumes)) {
     if (mount.type === 'bind') {
-      resolved.push(bindMount(mount));
+      resolved.push(bindOnNode(volumes, mount));
     } else if (mount.type === 'volume') {
       resolved.push(await volumeMount(volumes, containerId, mount, signal));
     }
@@ -49,7 +49,7 @@ export async function foreseeMounts(
   const foreseen: HostMount[] = [];
   for (const mount of declaredMounts(spec, imageVolumes)) {
     if (mount.type === 'bind') {
-      foreseen.push(bindMount(mount));
+      foreseen.push(bindOnNode(volumes, mount));
     } else if (mount.type === 'volume') {
       const volume = await makeVolume(volumes, containerId, mount);
       foreseen.push(volumeAt(volume, join(volume.mountpoint, mount.volume?.subpath ?? ''), mount));
@@ -103,6 +103,13 @@ export function declaredMounts(
     ...spec.mounts,
     ...undeclared.map((target) => ({ type: 'volume' as const, source: '', target, readOnly: false })),
   ];
+}
+
+/** As under Docker, a bind of a folder above the daemon's own follows the host. Otherwise it would keep what skeind unmounts. */
+function bindOnNode({ directory }: LocalVolumes, mount: Mount): HostMount {
+  const hasVolumes = join(directory, '/').startsWith(join(mount.source, '/'));
+  const follows = hasVolumes && mount.bind?.propagation === undefined;
+  return { ...bindMount(mount), ...(follows && { propagation: 'rslave' }) };
 }
 
 export function bindMount(mount: Mount): HostMount {

@@ -76,7 +76,7 @@ export class LocalVolumes {
   private readonly emit: EmitEvent;
   private readonly clock: Clock;
   private readonly log: Logger;
-  private readonly directory: string;
+  readonly directory: string;
   private readonly records: VolumeRecords;
   private readonly mounts: VolumeMounts;
   private readonly users = new VolumeUsers();

@@ -139,7 +139,7 @@ export class Replacements {
   }
 }
 
-function asideName(name: string, id: string): string {
+export function asideName(name: string, id: string): string {
   return `${name.slice(0, ASIDE.nameLength)}${asideSuffix(id)}`;
 }
 

@@ -52,6 +52,8 @@ export class SimDiskDevice implements DiskDevice {
     return this.run('fallocate', () => this.requireDisk());
   }
 
+  async reserve(): Promise<void> {}
+
   attach(): Promise<void> {
     return this.run('attach', (device) => device.attach(true));
   }

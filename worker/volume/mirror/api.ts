@@ -23,7 +23,7 @@ export interface Kept extends DiskPlace {
   readonly liveLink: string;
 }
 
-/** No step reads or writes through the mirrored device, so none waits while writes are held. */
+/** No step reads or writes through the mirrored device, so none but `reserve` waits while writes are held. */
 export interface DiskDevice {
   save(kept: Kept): Promise<void>;
   /** Undefined while it is down. */
@@ -33,6 +33,8 @@ export interface DiskDevice {
   /** Makes the files, or keeps them. DRBD then knows of no data in them. */
   make(sizeBytes: number): Promise<void>;
   enlarge(sizeBytes: number): Promise<void>;
+  /** Keeps all blocks of the files allocated. @throws SkeinError if the node cannot */
+  reserve(): Promise<void>;
   attach(): Promise<void>;
   /** From now on, a broken link holds the writes of a primary. */
   connect(order: DiskOrder): Promise<void>;

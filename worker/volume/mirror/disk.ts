@@ -1,5 +1,6 @@
 // One mirrored disk of this node. It follows the leader's last order in two lanes, because a step on the file system may wait
 // for held writes, and only a step on the device ends that wait. It knows no kernel and no file.
+import { allEnded } from '../../../shared/async/all_ended.ts';
 import { ChildAbort } from '../../../shared/async/child_abort.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import type { Clock } from '../../../shared/clock.ts';
@@ -80,6 +81,11 @@ export class MirrorDisk {
 
   get isDown(): boolean {
     return this.dependencies.device.status() === undefined;
+  }
+
+  /** The step that takes the device down also frees the files below it, and skeind must not end in between. */
+  get hasHalted(): boolean {
+    return this.isDown && this.deviceRun === undefined;
   }
 
   get epoch(): number {
@@ -288,10 +294,17 @@ export class MirrorDisk {
         }
         await this.takeFileStep(step, view.order);
       }
-      if (this.isOpen && !this.dependencies.device.status()?.isHeld) {
-        await this.dependencies.files.tend();
-      }
+      await this.tend();
     });
+  }
+
+  private async tend(): Promise<void> {
+    const { device, files } = this.dependencies;
+    const status = device.status();
+    if (status === undefined || status.isHeld || this.isHalted) {
+      return;
+    }
+    await allEnded([device.reserve(), this.isOpen ? files.tend() : undefined]);
   }
 
   private async takeFileStep(step: FileStep, order: DiskOrder): Promise<void> {

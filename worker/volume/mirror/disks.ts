@@ -98,7 +98,7 @@ export class MirrorDisks implements MirrorSteps {
         SETTLE_MS,
         disks.map((disk) => disk.halt()),
       );
-      return disks.every(({ isDown }) => isDown) || undefined;
+      return disks.every(({ hasHalted }) => hasHalted) || undefined;
     });
   }
 

@@ -24,14 +24,29 @@ const STEP_MS = 60_000;
 const HOLDING = '--fencing=resource-and-stonith';
 /** Lets a disk become primary without its peer. */
 const UNGUARDED = '--fencing=dont-care';
-/** A copy takes what the link gives, but yields to the application down to 4 MiB a second. */
-const DISK_OPTIONS = ['--on-io-error=detach', '--c-fill-target=2M', '--c-max-rate=400M', '--c-min-rate=4M'];
-/** Protocol C acknowledges a write when both disks have it. A peer is given up after at most 6 s of silence. */
+const DISK_OPTIONS = [
+  '--on-io-error=detach',
+  // `Backing` makes each write durable by itself.
+  '--disk-flushes=no',
+  // Each write of the application waits behind the queue of a copy. So that queue has a length in time, a tenth of a second.
+  '--c-fill-target=0',
+  '--c-delay-target=1',
+  // A copy takes what the path gives, but yields to the application down to the second rate.
+  '--c-max-rate=400M',
+  '--c-min-rate=4M',
+];
+/** Without this, a disk takes only requests of 4 KiB until its first link, and the host syncs each of them. */
+const LARGE_REQUESTS = '--peer-max-bio-size=1048576';
+/**
+ * Protocol C acknowledges a write when both disks have it. A peer is given up after at most 6 s of silence, or when its disk
+ * has not ended a write within three timeouts of 5 s.
+ */
 const LINK_OPTIONS = [
   '--protocol=C',
   '--ping-int=3',
   '--ping-timeout=30',
   '--timeout=50',
+  '--ko-count=3',
   '--connect-int=2',
   '--max-buffers=4096',
 ];
@@ -95,11 +110,15 @@ export class DrbdDevice implements DiskDevice {
       );
     }
     await this.backing.allocate(sizeBytes);
-    await this.meta((await this.backing.open()).meta, 'create-md');
+    await this.meta((await this.backing.open()).meta, 'create-md', LARGE_REQUESTS);
   }
 
   enlarge(sizeBytes: number): Promise<void> {
     return this.backing.allocate(sizeBytes);
+  }
+
+  reserve(): Promise<void> {
+    return this.backing.reserve(devicePath(this.number));
   }
 
   async attach(fencing = HOLDING): Promise<void> {
@@ -125,7 +144,8 @@ export class DrbdDevice implements DiskDevice {
         `the link cannot be encrypted (${errorMessage(error)}): boot a kernel with ESP, such as Debian's`,
       );
     }
-    await this.setup('disk-options', this.minor, HOLDING);
+    // An earlier release may have attached the disk.
+    await this.setup('disk-options', this.minor, HOLDING, ...DISK_OPTIONS);
     // It counts only if both have written apart. The mirror's writes were then never acknowledged.
     const yields = role === 'mirror' ? ['--discard-my-data'] : [];
     await this.setup(
@@ -211,8 +231,8 @@ export class DrbdDevice implements DiskDevice {
     }
   }
 
-  private meta(device: string, command: string): Promise<string> {
-    return this.run(['drbdmeta', '--force', this.minor, 'v08', device, 'flex-external', command]);
+  private meta(device: string, ...command: readonly string[]): Promise<string> {
+    return this.run(['drbdmeta', '--force', this.minor, 'v08', device, 'flex-external', ...command]);
   }
 
   private setup(...args: readonly (string | number)[]): Promise<string> {

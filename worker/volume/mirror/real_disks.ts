@@ -1,9 +1,11 @@
 // Builds the mirrored disks of this node from its folder `mirrors`, the kernel's DRBD and its volumes.
 import { mkdir, readdir, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorMessage } from '../../../shared/errors.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
+import { removeDeleted } from './backing.ts';
 import { MirrorDisks } from './disks.ts';
 import { DrbdDevice, devicePath } from './drbd_device.ts';
 import { readKept } from './kept_file.ts';
@@ -24,6 +26,9 @@ export async function openDisks(
   const { clock, log } = dependencies;
   const { directory: top, claims } = options;
   await Promise.all([top, claims].map((path) => mkdir(path, { recursive: true, mode: 0o700 })));
+  removeDeleted(top).catch((error: unknown) =>
+    log.warn({ error: errorMessage(error) }, 'cannot remove the rest of a deleted mirror'),
+  );
   const found = await Promise.all((await readdir(top)).filter(isId).map((id) => readKept(join(top, id))));
   const stored = found.filter((one) => one !== undefined);
   const serials = new Map(stored.map(({ kept, serial }) => [kept.id, serial]));

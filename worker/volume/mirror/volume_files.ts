@@ -1,21 +1,17 @@
 // The file system on a mirrored disk. Each volume has a folder there, whose `_data` is bound onto that of the volume.
 // The volume's record stays on the node's own disk, because skeind must not wait for held writes.
-import { existsSync } from 'node:fs';
-import { mkdir, open, readdir, rename, stat, statfs } from 'node:fs/promises';
+import { mkdir, rename, rmdir, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { poll } from '../../../shared/async/poll.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { syncDirectory, writeDurably } from '../../../shared/durable_file.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { binarySize } from '../../../shared/formats/units.ts';
-import { newId } from '../../../shared/ids.ts';
-import { Fields } from '../../../shared/json_fields.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { MIRRORED_PLACE } from '../marks/api.ts';
 import { LOCAL_DRIVER } from '../../../shared/model/volumes/volume_options.ts';
 import type { Conversion } from '../../../shared/protocol/mirrors.ts';
 import type { Random } from '../../../shared/random.ts';
-import { syncFileSystem } from '../../../shared/system_calls/files.ts';
+import { hasErrno } from '../../../shared/system_calls/errors.ts';
 import { removeTree } from '../../kernel/files/remove_tree.ts';
 import { MNT, unmountAside } from '../../kernel/mounts/mount.ts';
 import { mountedOf } from '../../kernel/mounts/mount_table.ts';
@@ -23,9 +19,9 @@ import type { LocalVolume } from '../api.ts';
 import { hasEntries } from '../folder_facts.ts';
 import type { LocalVolumes } from '../local_volumes.ts';
 import { requireRoom, usedBytes } from '../move/room.ts';
-import { RECEIPT_FILE } from '../shipped/receive.ts';
-import { NEVER_RESUMED, readIfThere, VOLUME_NAME, type VolumeDefinition } from '../volume_records.ts';
+import type { VolumeDefinition } from '../volume_records.ts';
 import type { DiskContent, DiskFiles } from './api.ts';
+import { DiskFolders, PASSING } from './disk_folders.ts';
 import { DRBDSETUP, type Run, runner } from './programs.ts';
 
 /** Writes may be held for long, and a slow disk copies the largest mirror in this time. */
@@ -35,10 +31,6 @@ const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
 /** The last two keep every flush from DRBD, which can lose one for ever. `Backing` makes each write durable without. */
 const MOUNT_OPTIONS = 'noatime,errors=remount-ro,barrier=0,noinit_itable';
 const LEAST_FREE_SHARE = 0.1;
-const DATA = '_data';
-const PAPERS = 'volume.json';
-/** Files that are on their way, or replaced. No volume has a name with a dot in front. */
-const PASSING = '.passing';
 
 export interface VolumeFilesDependencies {
   readonly clock: Clock;
@@ -46,6 +38,8 @@ export interface VolumeFilesDependencies {
   readonly volumes: LocalVolumes;
   /** Sends SIGKILL to every process of the containers that see one of these folders, or a part of it. */
   readonly killUsers: (paths: readonly string[]) => Promise<void>;
+  /** The same for containers that see a folder above these, and have a file of the device open. */
+  readonly killHolders: (paths: readonly string[], device: string) => Promise<void>;
 }
 
 type Dependencies = VolumeFilesDependencies & { readonly openFiles: () => readonly VolumeFiles[] };
@@ -56,9 +50,7 @@ export class VolumeFiles implements DiskFiles {
   private readonly id: Id;
   private readonly device: string;
   private readonly top: string;
-  private readonly folders = new Set<string>();
-  /** Stands for the labels and the receipt that each folder has. */
-  private readonly papers = new Map<string, string>();
+  private readonly folders: DiskFolders;
   private readonly leaving = new Set<string>();
 
   constructor(
@@ -70,6 +62,7 @@ export class VolumeFiles implements DiskFiles {
     this.id = options.id;
     this.device = options.device;
     this.top = join(options.directory, 'disk');
+    this.folders = new DiskFolders({ ...dependencies, run: this.run }, { top: this.top });
   }
 
   /** A discard would punch holes into the files below, and a full node could not fill them again. */
@@ -82,16 +75,11 @@ export class VolumeFiles implements DiskFiles {
       await mkdir(this.top, { recursive: true });
       await this.run(['mount', '-t', 'ext4', '-o', MOUNT_OPTIONS, this.device, this.top]);
     }
-    const names = (await readdir(this.top)).filter((name) => VOLUME_NAME.test(name));
-    this.folders.clear();
-    this.papers.clear();
-    for (const name of names) {
-      this.folders.add(name);
-    }
+    await this.folders.read();
   }
 
   async install(): Promise<void> {
-    for (const name of this.folders) {
+    for (const name of this.folders.names) {
       await this.installOne(name);
     }
   }
@@ -111,9 +99,17 @@ export class VolumeFiles implements DiskFiles {
   }
 
   async unmount(): Promise<void> {
+    const paths = [...(await this.own()).map(({ mountpoint }) => mountpoint), this.top];
+    const killHolders = () => this.dependencies.killHolders(paths, this.device);
     if (await isMounted(this.top)) {
+      await killHolders();
       await this.run(['umount', this.top]);
     }
+    for (const path of paths) {
+      await unmountElsewhere(path);
+    }
+    // A container with a mount of its own may have opened a file meanwhile.
+    await killHolders();
   }
 
   async uninstall(): Promise<void> {
@@ -131,11 +127,11 @@ export class VolumeFiles implements DiskFiles {
 
   async tend(): Promise<void> {
     for (const volume of (await this.own()).filter(({ name }) => this.folders.has(name))) {
-      await this.writePapers(volume, join(this.top, volume.name));
+      await this.folders.writePapers(volume);
     }
     const { bavail, blocks } = await statfs(this.top);
     if (bavail < blocks * LEAST_FREE_SHARE) {
-      const [name] = this.folders;
+      const [name] = this.folders.names;
       throw refusal(
         `the mirrored disk is nearly full: grow it with \`skein volume mirror --size SIZE ${name}\``,
       );
@@ -146,7 +142,7 @@ export class VolumeFiles implements DiskFiles {
     const own = (await this.own()).filter(({ name }) => !this.leaving.has(name));
     const bound = await mountedOf(own.map(({ mountpoint }) => mountpoint));
     return {
-      folders: [...this.folders].sort(),
+      folders: this.folders.names,
       inside: own
         .filter(({ mountpoint }) => bound.has(mountpoint))
         .map(({ name, note }) => ({ name, origin: note?.mark.origin ?? '' })),
@@ -192,14 +188,14 @@ export class VolumeFiles implements DiskFiles {
     const { volumes, clock } = this.dependencies;
     for (const { name, labels } of conversion.volumes) {
       if ((await volumes.find(name)) === undefined) {
-        await this.fill({ name, labels, createdAt: clock.now() }, undefined, signal);
+        await this.folders.fill({ name, labels, createdAt: clock.now() }, undefined, signal);
         await this.installOne(name);
       }
       await this.whileUnused(name, async (volume) => {
         if (volume.mirror === this.id) {
           return undefined;
         }
-        await this.fill(volume, volume.mountpoint, signal);
+        await this.folders.fill(volume, volume.mountpoint, signal);
         const note = volume.note && { ...volume.note, place: MIRRORED_PLACE, formerPlaces: [] };
         return { ...volume, mirror: this.id, ...(note && { note }) };
       });
@@ -219,7 +215,7 @@ export class VolumeFiles implements DiskFiles {
       await this.whileUnused(name, async (volume) =>
         volume.mirror === this.id ? this.copyOut(volume, signal) : undefined,
       );
-      await this.removeFolder(name);
+      await this.folders.giveUp(name, signal);
     }
   }
 
@@ -227,8 +223,10 @@ export class VolumeFiles implements DiskFiles {
   async beforeRemoval({ name, mirror, mountpoint }: LocalVolume): Promise<void> {
     if (mirror === this.id) {
       await unbind(mountpoint);
+      await this.folders.remove(name);
+    } else {
+      await this.folders.giveUp(name);
     }
-    await this.removeFolder(name);
   }
 
   /**
@@ -241,7 +239,7 @@ export class VolumeFiles implements DiskFiles {
     this.leaving.add(name);
     try {
       await removeTree(passing);
-      await this.copy(join(this.top, name, DATA), passing, signal);
+      await this.folders.copyTo(name, passing, signal);
       signal?.throwIfAborted();
       await unbind(mountpoint);
     } catch (error) {
@@ -252,6 +250,8 @@ export class VolumeFiles implements DiskFiles {
     }
     await removeTree(mountpoint);
     await rename(passing, mountpoint);
+    // A disk that has become read-only cannot take the mark, and must not keep its files from leaving.
+    await this.folders.markSpare(name).catch(() => undefined);
     const { mirror: _, note, ...plain } = volume;
     const isEmpty = !(await hasEntries(mountpoint));
     return {
@@ -285,89 +285,17 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
-  /** @param source undefined: the volume is new */
-  private async fill(volume: Papers, source: string | undefined, signal: AbortSignal): Promise<void> {
-    const passing = join(this.top, PASSING);
-    await this.removeFolder(volume.name);
-    await removeTree(passing);
-    await mkdir(passing);
-    try {
-      await (source === undefined
-        ? mkdir(join(passing, DATA), 0o755)
-        : this.copy(source, join(passing, DATA), signal));
-      await this.writePapers(volume, passing);
-      await syncDirectory(passing);
-    } catch (error) {
-      await removeTree(passing);
-      throw error;
-    }
-    await rename(passing, join(this.top, volume.name));
-    await syncDirectory(this.top);
-    this.folders.add(volume.name);
-    // After the abort, a write that has not happened may look like a success.
-    signal.throwIfAborted();
-  }
-
-  private async copy(source: string, target: string, signal: AbortSignal | undefined): Promise<void> {
-    await this.run(
-      ['cp', '--archive', '--sparse=always', '--no-target-directory', '--', source, target],
-      signal,
-    );
-    const folder = await open(target);
-    await syncFileSystem(folder.fd).finally(() => folder.close());
-  }
-
-  private async removeFolder(name: string): Promise<void> {
-    if (this.folders.has(name)) {
-      const passing = join(this.top, `${PASSING}-removed`);
-      await removeTree(passing);
-      await rename(join(this.top, name), passing);
-      await syncDirectory(this.top);
-      this.folders.delete(name);
-      this.papers.delete(name);
-      await removeTree(passing);
-    }
-  }
-
-  private async writePapers({ name, labels, createdAt, mountpoint }: Papers, folder: string): Promise<void> {
-    const receipt = mountpoint && join(dirname(mountpoint), RECEIPT_FILE);
-    const changedAt = receipt && existsSync(receipt) ? (await stat(receipt)).mtimeMs : 0;
-    const text = JSON.stringify({ labels, createdAt });
-    if (this.papers.get(name) !== `${changedAt} ${text}`) {
-      await writeDurably(join(folder, PAPERS), text);
-      await copyIfThere(receipt, join(folder, RECEIPT_FILE));
-      this.papers.set(name, `${changedAt} ${text}`);
-    }
-  }
-
-  /** A volume that the node has under this name is set aside as a plain one, also from another mirror. */
   private async installOne(name: string): Promise<void> {
-    const { volumes, random } = this.dependencies;
-    const id = newId(random) + NEVER_RESUMED;
-    const papers = new Fields(JSON.parse((await readIfThere(join(this.top, name, PAPERS))) ?? '{}'), PAPERS);
-    await mkdir(volumes.replacements.stagingPath(id), { recursive: true, mode: 0o700 });
-    try {
-      const { mountpoint } = await volumes.replacements.stage(id, {
-        name,
-        labels: papers.stringMap('labels'),
-        options: {},
-        createdAt: papers.unsigned('createdAt'),
-        mirror: this.id,
-      });
-      await copyIfThere(join(this.top, name, RECEIPT_FILE), join(dirname(mountpoint), RECEIPT_FILE));
-      await volumes.replacements.install(id, name);
-      for (const other of this.dependencies.openFiles().filter((files) => files !== this)) {
-        await other.removeFolder(name);
-      }
-    } finally {
-      await removeTree(volumes.replacements.stagingPath(id));
+    await this.folders.install(name, this.id);
+    for (const other of this.dependencies.openFiles().filter((files) => files !== this)) {
+      await other.folders.giveUp(name);
     }
   }
 
   private async bindOne({ name, mountpoint }: LocalVolume): Promise<void> {
     if (this.folders.has(name) && !(await isMounted(mountpoint))) {
       await mkdir(mountpoint, { recursive: true });
-      await this.run(['mount', '--bind', join(this.top, name, DATA), mountpoint]);
+      await this.run(['mount', '--bind', await this.folders.use(name), mountpoint]);
     }
   }
 
@@ -375,8 +303,6 @@ export class VolumeFiles implements DiskFiles {
     return (await this.dependencies.volumes.list()).filter(({ mirror }) => mirror === this.id);
   }
 }
-
-type Papers = Pick<LocalVolume, 'name' | 'labels' | 'createdAt'> & { readonly mountpoint?: string };
 
 async function isMounted(path: string): Promise<boolean> {
   return (await mountedOf([path])).has(path);
@@ -388,10 +314,18 @@ async function unbind(path: string): Promise<void> {
   }
 }
 
-async function copyIfThere(source: string | undefined, target: string): Promise<void> {
-  const text = source === undefined ? undefined : await readIfThere(source);
-  if (text !== undefined) {
-    await writeDurably(target, text);
+/**
+ * A container that binds a folder above has its own copy of a mount, and that keeps the device open.
+ * The kernel detaches all such copies when their mount point is deleted.
+ */
+async function unmountElsewhere(path: string): Promise<void> {
+  try {
+    await rmdir(path);
+    await mkdir(path);
+  } catch (error) {
+    if (!hasErrno(error, 'ENOENT', 'ENOTEMPTY', 'ENOSPC', 'EROFS')) {
+      throw error;
+    }
   }
 }
 
