@@ -15,8 +15,8 @@ fi
 pid=$(cat "$run/skeind.pid" 2>/dev/null || true)
 if [ -n "$pid" ] && grep -qsz skeind "/proc/$pid/cmdline"; then
   kill -TERM "$pid" 2>/dev/null || true
-  # The unit's TimeoutStopSec: a minute for the containers, 25 s for skeind itself.
-  for _ in $(seq 90); do [ -d "/proc/$pid" ] || break; sleep 1; done
+  # The unit's TimeoutStopSec.
+  for _ in $(seq 120); do [ -d "/proc/$pid" ] || break; sleep 1; done
 fi
 
 # If skeind was killed, its HAProxy, containers, mounts and groups are still there.

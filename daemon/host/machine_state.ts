@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** systemd answers at once, also while it stops everything. */
-const ANSWER_LIMIT_MS = 2_000;
+/** systemd usually answers at once. A host that is short of memory may take many seconds to start systemctl. */
+const ANSWER_LIMIT_MS = 20_000;
 
 /** False where there is no systemd, or no answer. */
 export function isMachineStopping(limitMs = ANSWER_LIMIT_MS): Promise<boolean> {

@@ -154,7 +154,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the Debian package', ()
           [
             'tar -C /opt/skein -xf /root/clone.tar --no-same-owner',
             'ln -s /opt/skein/bin/skein /opt/skein/bin/skeind /usr/local/bin/',
-            'cp /opt/skein/deploy/systemd/skeind.* /etc/systemd/system/',
+            'cp /opt/skein/deploy/systemd/* /etc/systemd/system/',
             'systemctl daemon-reload',
           ].join(' && '),
         );

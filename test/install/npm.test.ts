@@ -20,13 +20,13 @@ const oldNode = condaTool('node-18');
 /** All that the package may hold. */
 const MAY_HOLD = [
   /^(LICENSE|README\.md|package\.json)$/,
-  /^bin\/(skein|skeind|node_version\.js|libc_version\.js|cached_script\.js|ssh_command\.js|package\.json)$/,
+  /^bin\/(skein|skeind|close_mirrors\.sh|node_version\.js|libc_version\.js|cached_script\.js|ssh_command\.js|package\.json)$/,
   /^dist\/(cli|daemon|manager|shared|worker)\/[\w/.-]+\.js$/,
   /^dist\/(cli|daemon|manager)\/bundle\.js\.\w+$/,
   /^dist\/shared\/libraries\/[\w-]+\.cjs$/,
   /^dist\/ui\/[\w-]+\.(js|css|html|svg|txt)$/,
   /^proto\/\w+\.proto$/,
-  /^deploy\/(end-node\.sh|systemd\/skeind\.(service|socket))$/,
+  /^deploy\/(end-node\.sh|systemd\/skeind(\.service|\.socket|-mirrors\.service))$/,
 ];
 
 /** The flags in the first line of the program. */
