@@ -27,7 +27,8 @@ MEMORY_MIB=${SKEIN_LAB_VM_MEMORY:-1024}
 PACKAGE=${SKEIN_LAB_VM_PACKAGE:-}
 DATA_DISK_SIZE=8G
 READY_SECONDS=${SKEIN_LAB_VM_READY_SECONDS:-600}
-END_SECONDS=60
+# skeind may take two minutes. A machine whose writes are held would take five.
+END_SECONDS=180
 PROBE_SECONDS=5
 # Keeps the answer to whether a guest starts in KVM here. A reboot empties this directory.
 KVM_ANSWER=/run/skein.kvm
@@ -50,7 +51,9 @@ usage: deploy/lab-vm.sh COMMAND
   start HOST           start the daemon again; a machine that is off is booted
   kill HOST            power off at once
   boot HOST            switch on again, with the same data disk
-  reboot HOST          stop the daemon in order, power off, and boot
+  shutdown HOST        stop the daemon in order, and power off
+  reboot HOST          the same, and boot
+  stall HOST [--end]   let each request to the machine's data disk hang (--end: let them go on)
   cut A B [--one-way]  drop all packets between two machines, or a machine and the client (--one-way: only those from A to B)
   heal [A B]           undo one cut, or all
   logs HOST [ARGS…]    the daemon's log (ARGS as for tail)
@@ -61,6 +64,7 @@ SKEIN_LAB_VM_MEMORY is MiB of each machine (1024). SKEIN_LAB_VM_ENGINE says what
 tcg; without it kvm where that works, else tcg. The API of hN is the unix socket that `ls` shows.
 SKEIN_LAB_VM_PACKAGE names a Debian package of skein, which the machines run in place of this build (taken at up).
 With a package for arm64, qemu emulates that processor.
+SKEIN_LAB_VM_SYSTEMD=1 boots the machines with systemd and skein's units. It takes no package.
 TEXT
 }
 
@@ -162,6 +166,7 @@ boot_machine() { # HOST BASE
   fi
   plug "$host"
   words="quiet lab.name=$host lab.address=$SUBNET.$number lab.address6=$(address6_of "$SUBNET.$number") lab.gateway=$GATEWAY_IP lab.mtu=${SKEIN_LAB_VM_MTU:-1500} lab.management=$MANAGEMENT.$number lab.flags=$(printf '%s' "${SKEIN_LAB_FLAGS:-}" | tr ' ' ',')"
+  [ "${SKEIN_LAB_VM_SYSTEMD:-}" != 1 ] || words+=' lab.systemd'
   boot_qemu "$host" "$number" "$base" "$words" "$engine"
 }
 
@@ -338,15 +343,26 @@ command_stop() {
   if [ "${2:-}" = --hard ]; then in_machine "$1" /etc/lab/skeind kill; else in_machine "$1" /etc/lab/skeind stop; fi
 }
 
-command_reboot() {
+command_shutdown() {
   need_root
   known "$1"
   local pid
   pid=$(machine_pid "$1") || die "$1 is off"
   # Power off after this command has ended, because a machine that is off sends no answer.
-  in_machine "$1" sh -c '/etc/lab/skeind stop; sync; setsid sh -c "sleep 0.5; poweroff -f" >/dev/null 2>&1 </dev/null &'
-  await_end "$pid" $END_SECONDS || die "$1 does not power off"
-  command_boot "$1"
+  in_machine "$1" sh -c 'end="systemctl --no-block start reboot.target"
+    [ -d /run/systemd/system ] || { /etc/lab/skeind stop; sync; end="poweroff -f"; }
+    setsid sh -c "sleep 0.5; $end" >/dev/null 2>&1 </dev/null &'
+  await_end "$pid" $END_SECONDS || die "$1 does not power off: $(tail -n 20 "$RUN/$1/console.log")"
+}
+
+command_stall() { # HOST [--end]
+  need_root
+  known "$1"
+  local bytes_a_second=1
+  # For qemu, 0 is no limit.
+  [ "$2" != --end ] || bytes_a_second=0
+  node -e 'net.connect(process.argv[1]).end(process.argv[2] + "\n").resume()' \
+    "$RUN/$1/monitor.sock" "block_set_io_throttle data $bytes_a_second 0 0 0 0 0"
 }
 
 command_cut() {
@@ -374,7 +390,7 @@ main() {
   if is_namespace "${1:-}"; then
     case $command in
       exec | stop | start | kill | boot | logs) namespace_lab "$command" "$@"; return ;;
-      reboot | console) die "$1 is a namespace, and $command is for machines" ;;
+      shutdown | reboot | stall | console) die "$1 is a namespace, and $command is for machines" ;;
     esac
   fi
   case $command in
@@ -387,7 +403,9 @@ main() {
     start) command_start "${1:-}" ;;
     kill) need_root; known "${1:-}"; power_off "$1" ;;
     boot) command_boot "${1:-}" ;;
-    reboot) command_reboot "${1:-}" ;;
+    shutdown) command_shutdown "${1:-}" ;;
+    reboot) command_shutdown "${1:-}"; command_boot "$1" ;;
+    stall) command_stall "${1:-}" "${2:-}" ;;
     cut) command_cut "${1:-}" "${2:-}" "${3:-}" ;;
     heal) command_heal "$@" ;;
     logs) known "${1:-}"; in_machine "$1" tail "${@:2}" /var/lib/skein/skeind.log ;;

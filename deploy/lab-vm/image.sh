@@ -3,8 +3,7 @@
 #   deploy/lab-vm/image.sh base [arm64]          kernel, initial file system and root disk; prints their directory.
 #                                                Cached by the hash of its inputs. The newest two are kept.
 #   deploy/lab-vm/image.sh product FILE [DEB]    a disk with skein as it is built here, or as it is in that package
-# Packages are unpacked but not configured, and none of their programs runs here. The machines run busybox's init and no
-# service of a package.
+# Packages are unpacked but not configured, and none of their programs runs here. The machines run no service of a package.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "$here/../.." && pwd)
@@ -14,8 +13,8 @@ ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
 PACKAGES=(apparmor bash busybox-static conmon crun ipvsadm iproute2 haproxy kmod libstdc++6 mount nftables tini util-linux)
 # The last three are file servers for the tests of volumes.
-AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprogs findutils iputils-ping iperf3 libatomic1 restic runc tcpdump wrk
-  nfs-kernel-server samba rpcbind)
+AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprogs findutils iputils-ping iperf3 libatomic1 restic runc
+  systemd tcpdump wrk nfs-kernel-server samba rpcbind)
 # This machine's Node.js does not run on arm64. So those machines are Debian 13, whose own Node.js is new enough.
 ARM64_PACKAGES=(linux-image-cloud-arm64 nodejs libbz2-1.0 liblzma5 libzstd1)
 ARM64_SOURCE='deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main'
@@ -97,7 +96,8 @@ prune() {
   rm -rf "$root"/usr/share/{doc,man,locale,info,lintian,bash-completion,bug} "$root"/var/{cache,lib/apt,lib/dpkg}/*
   # The file servers bring Perl and Python for tools that no test runs.
   rm -rf "$root"/usr/lib/python3* "$root"/usr/lib/*/libpython3* "$root"/usr/bin/python3* "$root"/usr/share/{perl,python3}
-  rm -rf "$root"/usr/share/initramfs-tools "$root"/usr/lib/{klibc,udev,systemd}
+  rm -rf "$root"/usr/share/initramfs-tools "$root"/usr/lib/{klibc,udev}
+  rm -rf "$root"/usr/lib/systemd/{system/*.wants,system-generators,system-shutdown}
   (
     cd "$root/lib/modules/$kernel"
     find kernel -name '*.ko*' | grep -E "^$DROPPED_MODULES" | xargs -r rm -f
@@ -211,7 +211,7 @@ build_product() { # FILE PACKAGE
     return
   fi
   cd "$tree"
-  cp -a bin dist package.json "$work/"
+  cp -a --parents bin dist package.json deploy/systemd deploy/lab-vm/systemd "$work/"
   if [ "${SKEIN_LAB_VM_SOURCES:-}" = 1 ]; then
     cp -a node_modules shared manager worker daemon cli test ./*.ts ./*.json "$work/"
   else

@@ -48,6 +48,7 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
       const blocks = await shell(Home, 'stat -fc %b /var/lib/skein/volumes/shop_data/_data');
       return Number(blocks) * 4096 > 120 * MIB;
     });
+    await scene.expectReserved([Home, Mirror]);
     const pid = await serverPid();
     for (const host of [Home, Mirror]) {
       await lab.stop(host, { hard: true });

@@ -69,6 +69,10 @@ export const lab = {
   start: (host: Host, env: Readonly<Record<string, string>> = {}) => script(['start', host], { env }),
   /** Machines only: an orderly end, and up again. */
   reboot: (host: Host) => script(['reboot', host]),
+  /** Machines only: an orderly end. */
+  shutDown: (host: Host) => script(['shutdown', host]),
+  /** Machines only: each request to the data disk hangs, until this is called with false. */
+  stall: (host: Host, isStalled: boolean) => script(['stall', host, ...(isStalled ? [] : ['--end'])]),
   cut: (a: Host, b: Host) => script(['cut', a, b]),
   /** Drops all packets from the first host to the second, but not in the other direction. */
   cutOneWay: (from: Host, to: Host) => script(['cut', from, to, '--one-way']),

@@ -1,36 +1,10 @@
 // The faults that a mirror must outlive without a person. Each ends with all hosts up and all links healed.
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Random, randomInt } from '../../../shared/random.ts';
+import { randomInt } from '../../../shared/random.ts';
 import { Background } from '../../cluster/support/background.ts';
 import { type Host, lab } from '../../cluster/support/lab.ts';
-import { shell } from '../support/kernel.ts';
-import type { MirrorJson, MirrorScene } from './scene.ts';
-
-export interface Stage {
-  readonly scene: MirrorScene;
-  readonly random: Random;
-  readonly before: MirrorJson;
-  readonly home: Host;
-  readonly mirror: Host;
-  /** A manager that does not lead, and that no fault hits. */
-  readonly witness: Host;
-  readonly leader: Host;
-}
-
-const aloneOn = ({ scene, witness }: Stage, host: Host) =>
-  scene.until(
-    `${host} goes on alone`,
-    (one) => one.State === 'alone' && one.Home === host && one.IsServing,
-    witness,
-  );
-
-/** The database must serve on the survivor while the fault lasts. */
-async function survives(stage: Stage, survivor: Host): Promise<void> {
-  await aloneOn(stage, survivor);
-  await stage.scene.acknowledged(otherThan(stage, survivor));
-}
-
-const otherThan = ({ home, mirror }: Stage, host: Host) => (host === home ? mirror : home);
+import { HOST_FAULTS } from './host_faults.ts';
+import { aloneOn, diskFails, type Faults, otherThan, type Stage, survives } from './stage.ts';
 
 async function dies(stage: Stage, host: Host, ...managers: readonly Host[]): Promise<void> {
   const dead = [host, ...managers];
@@ -43,16 +17,6 @@ async function isCutOff(stage: Stage, host: Host, cut = lab.cut): Promise<void> 
   await stage.scene.cutOff(host, cut);
   await survives(stage, otherThan(stage, host));
   await lab.heal();
-}
-
-/** Each write to the file then fails. Its old content stays, and looks sound afterwards. */
-const setDisk = ({ before }: Stage, host: Host, flag: '+i' | '-i') =>
-  shell(host, `chattr ${flag} /var/lib/skein/mirrors/${before.ID}/*.img`);
-
-async function diskFails(stage: Stage, host: Host): Promise<void> {
-  await setDisk(stage, host, '+i');
-  await survives(stage, otherThan(stage, host));
-  await setDisk(stage, host, '-i');
 }
 
 /** A failed disk gets a full copy, which takes long enough to be hit. */
@@ -117,6 +81,7 @@ export const FAULTS = {
   'the home loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.home)),
   'the mirror loses power during a copy': (stage) => duringCopy(stage, () => restarts(stage.mirror)),
   'the link breaks during a copy': (stage) => duringCopy(stage, () => blinks(stage)),
-} satisfies Record<string, (stage: Stage) => Promise<void>>;
+  ...HOST_FAULTS,
+} satisfies Faults;
 
 export type Fault = keyof typeof FAULTS;

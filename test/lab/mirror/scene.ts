@@ -7,13 +7,14 @@ import type { Cluster } from '../../cluster/support/cluster.ts';
 import { eventually } from '../../cluster/support/eventually.ts';
 import { type Host, lab, projectRoot } from '../../cluster/support/lab.ts';
 import { changeFlags } from '../../cluster/support/server_images.ts';
+import { shell } from '../support/kernel.ts';
 import { skeinOn } from '../support/mixed_lab.ts';
 import { Writers } from './writers.ts';
 
 /** Made by deploy/ready-postgres-image.sh. */
 const IMAGE_FILE = '/var/cache/skein-test/ready-postgres.tar';
 /** For emulated machines on busy processors. */
-export const WAIT_MS = 100_000;
+export const WAIT_MS = 200_000;
 /** A question costs a machine much of its time. */
 const REST_MS = 700;
 export const canMirror = existsSync(IMAGE_FILE) && spawnSync('psql', ['--version']).status === 0;
@@ -24,6 +25,7 @@ export interface MirrorJson {
   readonly Home: Host;
   readonly Mirror: Host;
   readonly SizeBytes: number;
+  readonly LeftBytes: number;
   readonly IsServing: boolean;
   readonly Risk: string;
 }
@@ -83,6 +85,17 @@ export class MirrorScene {
       this.writers.lostOn((await this.acknowledged()).host),
     );
     expect(lost).toEqual([]);
+  }
+
+  /** Waits until the file of the disk has all its blocks on these hosts. */
+  async expectReserved(hosts: readonly Host[]): Promise<void> {
+    const [{ ID, SizeBytes } = expect.fail('no mirror')] = await this.mirrors();
+    for (const host of hosts) {
+      await eventually(`${host} has reserved the room`, WAIT_MS, async () => {
+        const blocks = await shell(host, `stat -c %b /var/lib/skein/mirrors/${ID}/data.img`);
+        return Number(blocks) * 512 >= SizeBytes;
+      });
+    }
   }
 
   /** Waits until the death of any host would need no person again, and checks the rows. */
