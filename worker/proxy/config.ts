@@ -10,7 +10,16 @@ import {
   pageRule,
   TAKE_ODD_ANSWERS,
 } from './rules/answers.ts';
-import { EDGE, KEEP_GRPC_END, NOBODY, ROUTER_ENTRANCE, ROUTER_EXIT } from './rules/edge.ts';
+import {
+  KEEP_GRPC_END,
+  NOBODY,
+  PORT_80,
+  PORT_443,
+  PORT_EXIT,
+  ROUTER_ENTRANCE,
+  ROUTER_EXIT,
+  WAYS_TO_ROUTER,
+} from './rules/edge.ts';
 import { FIND_CLIENT, TELL_REPLICA } from './rules/front.ts';
 import { GUARDS } from './rules/guards.ts';
 import { CHECK_TARGET, FIND_ROUTE, STRIP_PREFIX } from './rules/routing.ts';
@@ -49,6 +58,8 @@ const SETTINGS = `  uid ${NOBODY}
   max-spread-checks 500ms
   tune.bufsize ${BUFFER_BYTES}
   tune.maxrewrite ${RESERVE_BYTES}
+  # The lists of patterns are short, and maps are trees. A cache of matches costs more than it saves.
+  tune.pattern.cache-size 0
   tune.http.maxhdr ${HEADER_LINES_MAX}
   # Version 2.6 would give replicas this window too. One slow client could then hold up the gRPC calls of all others.
   .if version_atleast(3.0)
@@ -70,7 +81,7 @@ defaults
   retries 5
   # A request that may have reached a replica is never sent again.
   retry-on conn-failure
-  # Each request is the first of its connection to the router. By default those get no kept connection to a replica.
+  # Each request in the router is the first of its connection. By default those get no kept connection to a replica.
   http-reuse always
   timeout connect 2s
   timeout check 2s
@@ -89,12 +100,8 @@ defaults
   srvtcpka-cnt 3
 `;
 
-const ROUTER = `frontend router
-  ${ROUTER_ENTRANCE}
-  ${LOG_ROUTER}
-  # No rule uses these maps. skeind reads them after its own restart.
-  acl noted str(),map(${FILE.owners}),map(${FILE.pages}),map(${FILE.headerNames}) -m found
-  ${FIND_CLIENT}
+/** The way of a request, in the router or without it. */
+const RULES = `${FIND_CLIENT}
   ${CHECK_TARGET}
   ${WELL_KNOWN}
   ${FIND_ROUTE}
@@ -106,21 +113,37 @@ const ROUTER = `frontend router
   ${DROP_ODD_HEADERS}
   ${KEEP_GRPC_END}
   ${STICKY}
-  ${OWN_PAGE}
-  ${ROUTER_EXIT}`;
+  ${OWN_PAGE}`;
 
-const FIXED = `${SETTINGS}\n${EDGE}\n${ROUTER}`;
+const ROUTER = `frontend router
+  ${ROUTER_ENTRANCE}
+  ${LOG_ROUTER}
+  # No rule uses these maps. skeind reads them after its own restart.
+  acl noted str(),map(${FILE.owners}),map(${FILE.pages}),map(${FILE.headerNames}) -m found`;
+
+/** All but the backends of services. Each frontend has the same rules, and they share their maps. */
+function fixedText(headerNames: readonly string[]): string {
+  const frontend = (entrance: string, exit: string) =>
+    `${entrance}\n  ${RULES}\n  ${headerRules(headerNames)}\n  ${exit}\n`;
+  return [
+    SETTINGS,
+    frontend(PORT_80, PORT_EXIT),
+    frontend(PORT_443, PORT_EXIT),
+    frontend(ROUTER, ROUTER_EXIT),
+    WAYS_TO_ROUTER,
+  ].join('\n');
+}
+
 const BACKEND = `  ${TAKE_ODD_ANSWERS}\n  ${USE_REPLICA}\n`;
 
 /** HAProxy reports it, so a skeind of another release knows that it must reload. */
-export const configVersion = once(() => digest(FIXED + headerRules(['name']) + BACKEND));
+export const configVersion = once(() => digest(fixedText(['name']) + BACKEND));
 
 /** All files but the certificates, by name. The routes come last, because HAProxy cannot start without them. */
 export function configFiles(wanted: Wanted, layout: Layout): ReadonlyMap<string, string> {
   const config = [
     `global\n  description ${configVersion()}`,
-    FIXED,
-    `  ${headerRules(layout.headerNames.values())}\n`,
+    fixedText([...layout.headerNames.values()]),
     backendsText(wanted, layout),
   ];
   const certificates = Array.from(layout.certificates, ([file, name]) => [certificateLine(file, name)]);

@@ -23,32 +23,41 @@ const TO_RING = `log ring@requests len ${LINE_MAX_BYTES} local0
 /**
  * `lines.ts` reads it. The path is last, because only it may have spaces. It has no query.
  * @param owners each gives `SERVICE|FLAGS` or nothing, and the first counts
+ * @param stage gives `router` if the request has met the rules, and else `port`
  */
-function format(owners: readonly string[], host: string): string {
-  return `"${owners.join(',')} %f %ts %ST %B %Ta %s %sp %ci %HM %[${host}] %[var(txn.user)] %HPO"`;
+function format(owners: readonly string[], stage: string, host: string): string {
+  return `"${owners.join(',')} ${stage} %ts %ST %B %Ta %s %sp %ci %HM %[${host}] %[var(txn.user)] %HPO"`;
 }
 
 function ownerAt(key: string): string {
   return `%[${key},map_beg(${FILE.routes}),field(2,|,2)]`;
 }
 
+const ROUTED_OWNER = '%[var(txn.service)]|%[var(txn.flags)]';
+
 export const LOG_ROUTER = `${TO_RING}
-  log-format ${format(['%[var(txn.service)]|%[var(txn.flags)]'], 'var(txn.host)')}`;
+  log-format ${format([ROUTED_OWNER], 'router', 'var(txn.host)')}`;
+
+/** A request that meets the rules at its port is logged as the router would log it. */
+export const NOTE_ROUTED = 'http-request set-var(txn.stage) str(router)';
+
+/** For a request that does not meet the rules at its port. */
+export const NOTE_TARGET =
+  'http-request set-var-fmt(txn.target) %[req.fhdr(host),field(1,:),rtrim(.),lower,set-var(txn.host)]%[path]/';
 
 const EDGE_OWNERS = [
-  ownerAt('var(txn.host),concat(,txn.path,/)'),
-  ownerAt('var(txn.host),field(2,.,0),regsub(^,*.),concat(,txn.path,/)'),
+  ROUTED_OWNER,
+  ownerAt('var(txn.target)'),
+  ownerAt('var(txn.target),field(2,.,0),regsub(^,*.)'),
 ];
 
 /**
- * Ports 80 and 443 log only what the router does not answer. That is what they refuse, and in version 3.0 a replica that
- * closes a kept connection. A request that cannot be parsed has no host, so the name in its handshake finds the service.
+ * Ports 80 and 443 log only what the router does not answer. That is what they serve or refuse themselves, and in version 3.0
+ * a replica that closes a kept connection. A request that cannot be parsed has no host, so the name in its handshake finds the service.
  */
 export const LOG_EDGE = `${TO_RING}
-  log-format ${format(EDGE_OWNERS, 'var(txn.host),bytes(0,253),url_enc')}
-  error-log-format ${format([ownerAt('ssl_fc_sni,lower,concat(/)')], 'ssl_fc_sni,lower,url_enc')}
-  http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
-  http-request set-var(txn.path) path`;
+  log-format ${format(EDGE_OWNERS, '%[var(txn.stage,port)]', 'var(txn.host),bytes(0,253),url_enc')}
+  error-log-format ${format([ownerAt('ssl_fc_sni,lower,concat(/)')], 'port', 'ssl_fc_sni,lower,url_enc')}`;
 
 /** For the backends that lead to a router. The router times out first, because only it can name the replica. */
 export const LEAVE_TO_ROUTER = `http-response set-log-level silent

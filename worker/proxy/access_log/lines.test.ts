@@ -35,7 +35,7 @@ it.each([
 
 it('takes a line of port 443 only if the router has none', () => {
   const ofEdge = (ending: string) =>
-    read(line(ending, 'router').replace('web|route router', '-,web|route+wildcard https'));
+    read(line(ending, 'router').replace('web|route router', '-|-,-,web|route+wildcard port'));
   expect(ofEdge('SH 502')).toMatchObject({ Replica: '', Reason: 'the replica closed without an answer' });
   expect([ofEdge('CH 400'), read(line('SH -1'))]).toEqual([undefined, undefined]);
 });

@@ -13,7 +13,7 @@ export interface LineTaker {
 const TIME = String.raw`\d{4}-\d\d-\d\dT[\d:.]{8,18}[+-]\d\d:\d\d`;
 const WORD = '([!-~]+)';
 const REQUEST = new RegExp(
-  String.raw`^(${TIME}) [-,]*([a-z0-9]{1,32})\|route([a-z+]*)\S* (\w+) ([\w-]{2}) (-?\d{1,3}) (\d{1,15}) (-?\d{1,15}) ${WORD} ${WORD} ${WORD} ${WORD} ${WORD} ${WORD} (.*)$`,
+  String.raw`^(${TIME}) [-,|]*([a-z0-9]{1,32})\|route([a-z+]*)\S* (\w+) ([\w-]{2}) (-?\d{1,3}) (\d{1,15}) (-?\d{1,15}) ${WORD} ${WORD} ${WORD} ${WORD} ${WORD} ${WORD} (.*)$`,
   's',
 );
 const DROPPED = new RegExp(String.raw`^${TIME} (\d{1,10}) events? dropped`);
@@ -37,7 +37,7 @@ export function readLine(line: string, taker: LineTaker): void {
     time = '',
     serviceId = '',
     flags = '',
-    frontend,
+    stage,
     state = '',
     sent,
     bytes,
@@ -46,7 +46,7 @@ export function readLine(line: string, taker: LineTaker): void {
     port = '',
   ] = match;
   const endOfTask = server.indexOf('_');
-  const outcome = outcomeOf({ state, status: Number(sent), isRouted: frontend === 'router', server, port });
+  const outcome = outcomeOf({ state, status: Number(sent), isRouted: stage === 'router', server, port });
   if (outcome === undefined) {
     return;
   }

@@ -5,7 +5,7 @@ export interface Ending {
   readonly state: string;
   /** Below 100 if HAProxy sent none. */
   readonly status: number;
-  /** False for a line of port 80 or 443. */
+  /** False if port 80 or 443 has refused the request, or has handed it to the router. */
   readonly isRouted: boolean;
   readonly server: string;
   readonly port: string;

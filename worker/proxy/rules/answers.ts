@@ -89,7 +89,7 @@ export function pageRule({ file }: Page): string {
 export const TAKE_ODD_ANSWERS = 'option accept-invalid-http-response';
 export const DROP_ODD_HEADERS = `http-response del-header '[^${TOKEN}]' -m reg`;
 
-/** The last rules of the router. They also see the proxy's own answers. */
+/** The last rules. They also see the proxy's own answers. */
 export function headerRules(names: Iterable<string>): string {
   const lines = [`http-after-response allow unless ${has('headers')}`];
   for (const name of names) {

@@ -1,6 +1,6 @@
-// The frontends on ports 80 and 443. They end TLS, refuse messages with unclear framing, and hand each request to the
-// router of the newest worker. They know no route, so an old worker never serves by old rules.
-import { LEAVE_TO_ROUTER, LOG_EDGE } from '../access_log/config.ts';
+// The frontends on ports 80 and 443. They end TLS, refuse messages with unclear framing, and choose a request's way.
+// A GET or HEAD may meet the rules right here. Every other request goes to the router of the newest worker.
+import { LEAVE_TO_ROUTER, LOG_EDGE, NOTE_ROUTED, NOTE_TARGET } from '../access_log/config.ts';
 import { FILE } from '../names.ts';
 import { EXPECT_PROXY_PROTOCOL } from './front.ts';
 
@@ -13,26 +13,40 @@ const HTTP2_ROUTER_SOCKET = 'successor-h2.sock';
 export const TOKEN = String.raw`\w!\x23-\x27*+.^\x60|~-`;
 
 /**
+ * If a replica drops a request that skips the router, HAProxy tells the client to repeat it, and logs nothing. HTTP allows
+ * that for GET and HEAD. The repeat must get a 502 and a line in the log, or one request could crash replica after replica.
+ * So the router gets the first request of each connection, and one for the path that the connection still waits for.
+ * After a reload the old worker takes no changes, so its rules are stale.
+ */
+const MAY_SKIP_ROUTER =
+  'METH_GET { var(sess.awaited) -m found } !{ path,crc32,sub(sess.awaited) eq 0 } !{ stopping }';
+
+/**
  * Only the lenient parser takes a path in UTF-8. It also takes `Transfer-Encoding : chunked`, which a replica may read
  * in another way than HAProxy. So these rules refuse such headers again.
  */
-const HAND_OVER = String.raw`option accept-invalid-http-request
+const CHOOSE_WAY = String.raw`option accept-invalid-http-request
   ${LOG_EDGE}
-  http-request deny deny_status 400 if { req.hdr_names(:) -m reg '[^:${TOKEN}]' } || { req.hdrs -m reg '\x00' }
-  .if version_atleast(3.0)
-    use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
-  .endif
-  default_backend newest_router`;
+  acl odd req.hdr_names(:) -m reg '[^:${TOKEN}]'
+  acl odd req.hdrs -m reg '\x00'
+  ${NOTE_ROUTED} if ${MAY_SKIP_ROUTER} !odd
+  acl direct var(txn.stage) -m found
+  ${NOTE_TARGET} if !direct
+  http-request deny deny_status 400 if !direct odd
+  http-request allow if !direct
+  http-request set-var(sess.awaited) path,crc32
+  # No path has this sum.
+  http-after-response set-var(sess.awaited) int(-1)`;
 
 const TLS = `ssl crt ${FILE.fallbackCertificate} crt-list ${FILE.certificates}`;
 
-export const EDGE = `frontend http
+export const PORT_80 = `frontend http
   bind "$LISTENERS_80"
   maxconn 10000
   ${EXPECT_PROXY_PROTOCOL}
-  ${HAND_OVER}
+  ${CHOOSE_WAY}`;
 
-frontend https
+export const PORT_443 = `frontend https
   # If a replica closes during an upload, version 2.6 sends REFUSED_STREAM whatever the rules say.
   # So it has HTTP/2 only for the certificates of hosts with gRPC.
   .if version_atleast(3.0)
@@ -43,11 +57,19 @@ frontend https
   # Clients must leave half of all connections to the router.
   maxconn 45000
   ${EXPECT_PROXY_PROTOCOL}
-  # The router reads the scheme from this port. By the PROXY protocol, a balancer may have named another.
+  # The rules read the scheme from this port. By the PROXY protocol, a balancer may have named another.
   http-request set-dst-port int(443) unless { dst_port 443 }
-  ${HAND_OVER}
+  ${CHOOSE_WAY}`;
 
-# If a replica closes without an answer, HAProxy may tell the client to repeat its request: by REFUSED_STREAM, or by
+const TO_REPLICA = 'use_backend %[var(txn.backend)] if { var(txn.backend) -m found }';
+
+export const PORT_EXIT = `${TO_REPLICA}
+  .if version_atleast(3.0)
+    use_backend newest_router_h2 if { fc_http_major 2 } { req.fhdr(content-type) -m beg -i application/grpc }
+  .endif
+  default_backend newest_router`;
+
+export const WAYS_TO_ROUTER = `# If a replica closes without an answer, HAProxy may tell the client to repeat its request: by REFUSED_STREAM, or by
 # closing a kept connection. It answers 502 only on new connections. So each request reaches the router on a new one.
 # After a reload, this also leads the requests of the old worker's clients to the new worker.
 backend newest_router
@@ -73,6 +95,6 @@ export const ROUTER_ENTRANCE = `bind unix@${FILE.jail}/${ROUTER_SOCKET} accept-p
 export const KEEP_GRPC_END =
   'http-response set-header content-length 0 if { bc_http_major 2 } !{ fc_http_major 2 } { res.fhdr(grpc-status) -m found }';
 
-export const ROUTER_EXIT = `use_backend %[var(txn.backend)] if { var(txn.backend) -m found }
+export const ROUTER_EXIT = `${TO_REPLICA}
   use_backend newest_router_h2 if { fc_http_major 2 }
   default_backend newest_router`;

@@ -43,7 +43,7 @@ export function has(flag: string): string {
 /** The lenient parser leaves these checks out. With them, HAProxy and the replica read the same host and path. */
 export const CHECK_TARGET = String.raw`http-request deny deny_status 400 if { req.fhdr_cnt(host) gt 1 }
   http-request deny deny_status 400 if { req.fhdr(host) -m found } !{ req.fhdr(host) -m reg '^([\w.-]*|\[[\w:.%]+\])(:\d*)?$' }
-  http-request deny deny_status 400 unless { url -m reg '^(\*|(/|(?i:https?)://)[^\x23]*)$' }
+  http-request deny deny_status 400 unless { url -m reg '^(\*|(/|(?i:https?)://)[^\x00-\x20\x23\x7f]*)$' }
   http-request set-var(req.authority) url,field(3,/),lower unless { url -m beg / * }
   http-request deny deny_status 400 if { var(req.authority) -m found } !{ req.fhdr(host),lower,strcmp(req.authority) eq 0 }
   http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower

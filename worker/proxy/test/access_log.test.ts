@@ -82,6 +82,33 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     await expect.poll(() => rig.driver.closedPorts()).toEqual([{ taskId: 't3', port: 81, isLasting: false }]);
   });
 
+  test('requests on a kept connection are logged, and so is the 502 of a repeat', async () => {
+    const rig = new Rig(program);
+    const { lines } = await logOf(rig, program);
+    const web = rig.replica('t1');
+    web.server.prependListener('request', ({ url }, response) => {
+      response.statusCode = url === '/fail' ? 500 : 200;
+    });
+    await rig.apply([route('*.a.test', 'web', web), route('none.test', 'none')]);
+    const agent = rig.agent();
+    for (const address of ['x.a.test/1', 'x.a.test/fail', 'unknown.test/', 'none.test/', 'x.a.test/2']) {
+      await rig.ask(address, { agent });
+    }
+    await rig.ask('x.a.test/3', { agent, method: 'POST' });
+    const close = () => rig.ask('x.a.test/close', { agent });
+    await close().catch(close);
+    const expected = [
+      'web 127.0.0.1 GET x.a.test /1 200 t1 -',
+      'web 127.0.0.1 GET x.a.test /fail 500 t1 -',
+      'none 127.0.0.1 GET none.test / 503 - - no replica serves',
+      'web 127.0.0.1 GET x.a.test /2 200 t1 -',
+      'web 127.0.0.1 POST x.a.test /3 200 t1 -',
+      'web 127.0.0.1 GET x.a.test /close 502 the replica closed without an answer',
+    ];
+    const found = () => lines.map((line) => line.replace(/(?<=close 502) \S+ -/, '')).sort();
+    await expect.poll(found).toEqual(expected.sort());
+  });
+
   test('lines wait while skeind is down, and those that are lost are counted', async () => {
     const rig = new Rig(program);
     const routes = [route('a.test', 'web', rig.replica('t1')), route('b.test', 'none')];

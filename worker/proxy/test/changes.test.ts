@@ -55,8 +55,9 @@ describe.each(PROGRAMS)('%s', (program) => {
       const worker = await rig.workerPid();
       const websocket = await rig.websocket('b.test');
       const agent = rig.agent(() => rig.tls({ address: '::1' }));
-      await rig.ask('a.test', { agent });
-      const held = rig.who('a.test/hold');
+      const [getter, holder] = [rig.agent(), rig.agent()];
+      await Promise.all([agent, getter, holder].map((one) => rig.ask('a.test', { agent: one })));
+      const held = rig.who('a.test/hold', { agent: holder });
       await expect.poll(() => old.held.length).toBe(1);
 
       await rig.apply([...manyRoutes('more', count), route('a.test', 'web', next), other]);
@@ -66,6 +67,7 @@ describe.each(PROGRAMS)('%s', (program) => {
         reused: true,
       });
       expect(next.seen[0]?.headers['x-forwarded-for']).toBe('::1');
+      expect(await rig.ask('a.test', { agent: getter })).toMatchObject({ body: 'next', reused: true });
       await expect(rig.driver.idle('old', AbortSignal.timeout(150))).rejects.toThrow('timeout');
       await rig.replaceDriver();
       await expect(rig.driver.idle('old', AbortSignal.timeout(150))).rejects.toThrow('timeout');
@@ -95,7 +97,7 @@ describe.each(PROGRAMS)('%s', (program) => {
     expect(await Promise.all(answers)).toEqual(['data: 1\n\nend', 'data: 1\n\nend']);
   });
 
-  test('no POST fails while replicas and certificates are replaced, and HAProxy reloads', async ({
+  test('no request fails while replicas and certificates are replaced, and HAProxy reloads', async ({
     signal,
   }) => {
     const rig = new Rig(program);
@@ -103,11 +105,16 @@ describe.each(PROGRAMS)('%s', (program) => {
     await rig.apply([route('a.test', 'web', replica)]);
     const outcomes = new Set<unknown>();
     let isDone = false;
-    const clients = [{}, { agent: rig.agent() }, { agent: rig.agent() }].map(async (way) => {
+    const post = { method: 'POST', body: 'x' };
+    const questions = [
+      post,
+      { ...post, agent: rig.agent() },
+      { ...post, agent: rig.agent() },
+      { agent: rig.agent() },
+    ];
+    const clients = questions.map(async (question) => {
       while (!isDone && !signal.aborted) {
-        outcomes.add(
-          await rig.ask('a.test', { ...way, method: 'POST', body: 'x' }).then(({ status }) => status, String),
-        );
+        outcomes.add(await rig.ask('a.test', question).then(({ status }) => status, String));
       }
     });
     try {

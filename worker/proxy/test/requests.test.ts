@@ -3,10 +3,27 @@ import { once } from 'node:events';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ALL_PROGRAMS, canRun, certificate, echo, hasHttp2, manyRoutes, PORT, Rig, route } from './rig.ts';
+import { HEALTH_PATH } from '../rules/well_known.ts';
+import {
+  ALL_PROGRAMS,
+  basic,
+  canRun,
+  certificate,
+  echo,
+  hasHttp2,
+  loginDigest,
+  manyRoutes,
+  PORT,
+  type Question,
+  Rig,
+  redirect,
+  route,
+  ruled,
+} from './rig.ts';
 
 /** More than the buffers on the way hold. */
 const UPLOAD = 'x'.repeat(5_000_000);
+const DROPPED = ['/close', '/reset', '/cut'];
 const CLIENTS = { h2: http2Client, 'http/1.1': keptClient };
 
 describe.each(ALL_PROGRAMS)('%s', (program) => {
@@ -109,26 +126,107 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     expect(web.seen.at(-1)?.bytes).toBe(50_000_000);
   });
 
-  test.each(protocols)('a request by %s without an answer arrives once, and gets 502', async (protocol) => {
+  /** Two replicas, and a way to leave open connections: from a client, and to both replicas. */
+  async function twoReplicas() {
     const rig = new Rig(program);
     const replicas = [rig.replica('one'), rig.replica('two')];
     await rig.apply([route('a.test', 'web', ...replicas)]);
-    const ask = CLIENTS[protocol](rig);
+    const warm = async (ask: Client) => {
+      for (let count = 0; count < 4; count += 1) {
+        expect(await ask('/')).toBe(200);
+      }
+    };
+    /** Since the last call. */
     const arrivals = (path: string) =>
-      replicas.flatMap(({ seen }) => seen).filter(({ url }) => url === path).length;
-    for (const path of ['/close', '/reset', '/cut']) {
-      for (const body of [undefined, 'amount=1']) {
-        for (const warmUps of [0, 4]) {
-          // They leave open connections, from the client and to both replicas.
-          for (let count = 0; count < warmUps; count += 1) {
-            expect(await ask('/')).toBe(200);
+      replicas.flatMap(({ seen }) => seen.splice(0)).filter(({ url }) => url === path).length;
+    return { rig, warm, arrivals };
+  }
+
+  test.each(protocols)(
+    'a POST or a first GET by %s arrives once, and gets 502 for no answer',
+    async (protocol) => {
+      const { rig, warm, arrivals } = await twoReplicas();
+      const kept = CLIENTS[protocol](rig);
+      for (const path of DROPPED) {
+        for (const isWarm of [false, true]) {
+          const questions = [
+            () => kept(path, 'amount=1'),
+            () => CLIENTS[protocol](rig)(path, 'amount=1'),
+            () => CLIENTS[protocol](rig)(path),
+          ];
+          for (const [at, question] of questions.entries()) {
+            await (isWarm && warm(kept));
+            expect([await question(), arrivals(path)], `${path} ${isWarm} ${at}`).toEqual([502, 1]);
           }
-          const before = arrivals(path);
-          expect(await ask(path, body), `${path} ${body} ${warmUps}`).toBe(502);
-          expect(arrivals(path) - before).toBe(1);
         }
       }
+    },
+  );
+
+  test.each(protocols)('a later GET by %s arrives once, and its repeat gets 502', async (protocol) => {
+    const { rig, warm, arrivals } = await twoReplicas();
+    const ask = CLIENTS[protocol](rig);
+    for (const path of DROPPED) {
+      await warm(ask);
+      const end = await ask(path).catch((error: NodeJS.ErrnoException) => error.code);
+      expect([502, protocol === 'h2' ? 'ERR_HTTP2_STREAM_ERROR' : 'ECONNRESET'], path).toContain(end);
+      expect(arrivals(path)).toBe(1);
+      // By HTTP/2 it comes on the same connection. Version 3.0 answers 502 at once if that to the replica was new.
+      if (end !== 502) {
+        expect([await ask(path), arrivals(path)], path).toEqual([502, 1]);
+      }
     }
+  });
+
+  test('only a GET or HEAD that follows an answer skips the router, and it meets the same rules', async () => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    const headers = [{ name: 'X-Frame-Options', value: 'DENY' }];
+    const site = ruled(route('a.test/app', 'web', web), { headers, isSticky: true, stripsPrefix: true });
+    const routes = [
+      site,
+      ruled(route('a.test/login', 'login', web), { headers, logins: [loginDigest('login', 'ann:x')] }),
+      ruled(route('a.test/allow', 'allow', web), { allowed: ['192.0.2.0/24'] }),
+      ruled(route('a.test/stopped', 'stopped'), { headers }),
+    ];
+    await rig.apply(routes, { redirects: [redirect('www.test', site)] });
+    const routed = async () => Number((await rig.socket.stats('show stat router 1 -1'))[0]?.('stot'));
+    const twice = async (address: string, question: Question) => {
+      const agent = rig.agent();
+      const ask = async () => {
+        const before = await routed();
+        const { status, body, headers: answered } = await rig.ask(address, { ...question, agent });
+        const hops = (await routed()) - before;
+        return { hops, status, body, headers: { ...answered, date: '' }, seen: web.seen.splice(0) };
+      };
+      const first = await ask();
+      await rig.ask(`a.test${HEALTH_PATH}`, { agent });
+      return [first, await ask()] as const;
+    };
+    const statuses = {
+      'a.test/app/x?y': 200,
+      'a.test/login': 200,
+      'a.test/allow': 403,
+      'a.test/stopped': 503,
+      'a.test/app/../login': 400,
+      'a.test/other': 404,
+      'www.test/x': 308,
+    };
+    for (const [address, status] of Object.entries(statuses)) {
+      const [first, later] = await twice(address, {
+        headers: { ...basic('ann:x'), 'x-real-ip': '192.0.2.1' },
+      });
+      expect(first, address).toMatchObject({ status, hops: 1 });
+      expect(later, address).toEqual({ ...first, hops: 0 });
+    }
+    for (const method of ['HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']) {
+      const [, later] = await twice('a.test/login', { method });
+      expect(later, method).toMatchObject({ status: 401, hops: method === 'HEAD' ? 0 : 1 });
+    }
+    const first = 'GET /app HTTP/1.1\r\nHost: a.test\r\n\r\n';
+    const odd =
+      'GET /app HTTP/1.1\r\nHost: a.test\r\nTransfer-Encoding : chunked\r\nConnection: close\r\n\r\n';
+    expect((await rig.raw(first + odd)).match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(['200', '400']);
   });
 
   test.each(protocols)('an upload by %s gets the answer of a replica that refuses it', async (protocol) => {

@@ -142,7 +142,7 @@ class Replica implements ProxyReplica {
   }
 }
 
-interface Question {
+export interface Question {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Buffer | string;
