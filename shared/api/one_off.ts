@@ -12,6 +12,11 @@ export const DETACHED_LABEL = 'skein.one-off.detached';
 /** After its end, such a job stays so long, so that people can read its logs and its exit code. */
 export const DETACHED_KEPT_MS = 60 * 60_000;
 
+/** Its client reads the output, which may be a dump of a database. */
+export function isAttached(job: { readonly labels: Readonly<Record<string, string>> }): boolean {
+  return isOneOff(job) && !(DETACHED_LABEL in job.labels);
+}
+
 export function isOneOff({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
   return ONE_OFF_LABEL in labels;
 }

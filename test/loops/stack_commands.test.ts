@@ -247,6 +247,17 @@ describe('a one-off command', () => {
     expect(loops.running('db-run').map((task) => hostnamesOf(loops.store.view, task))).toEqual([[]]);
   });
 
+  it.each([
+    [{}, 'none'],
+    [{ [DETACHED_LABEL]: 'true' }, 'local'],
+  ])('with the labels %j has the log driver %s', async (more, name) => {
+    const task = { ...running({}).task, logDriver: { name: 'local', options: {} } };
+    const spec = serviceSpec({ name: 'db-run', mode: JOB, labels: { [ONE_OFF_LABEL]: 'db', ...more }, task });
+    await loops.api.createService({ spec }, CONTEXT);
+    await loops.settle();
+    expect(loops.running('db-run')[0]?.logDriver?.name).toBe(name);
+  });
+
   it("gets the registry login of its service, unless that is another stack's", async () => {
     await loops.create('db', running({ registryAuth: 'login' }));
     await run({});

@@ -1,4 +1,5 @@
 // Makes a new task from its service's spec.
+import { isAttached } from '../../../shared/api/one_off.ts';
 import type { Cluster, LogDriver } from '../../../shared/model/cluster.ts';
 import { isPerNode } from '../../../shared/model/job.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -29,7 +30,7 @@ export interface NewTask {
  */
 export function newTask(service: Service, cluster: Cluster | undefined, made: NewTask): ContainerTask {
   const { spec } = service;
-  const logDriver: LogDriver | undefined = spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver;
+  const logDriver = logDriverOf(service, cluster);
   const place = isPerNode(spec.mode) ? made.nodeId : String(made.slot);
   const endpoint = emptyEndpoint(service);
   const { state, message } = endpoint === undefined ? CREATED : PENDING;
@@ -54,6 +55,13 @@ export function newTask(service: Service, cluster: Cluster | undefined, made: Ne
     ...(made.jobIteration !== undefined && { jobIteration: made.jobIteration }),
   };
   return logDriver === undefined ? task : { ...task, logDriver };
+}
+
+/** The output of an attached command belongs to its client. In a log, other roles and log servers would get it too. */
+function logDriverOf({ spec }: Service, cluster: Cluster | undefined): LogDriver | undefined {
+  return isAttached(spec)
+    ? { name: 'none', options: {} }
+    : (spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver);
 }
 
 /** The endpoint of a service without networks, ports and domains, once the allocator has written it for this spec. */
