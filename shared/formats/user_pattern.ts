@@ -1,34 +1,32 @@
 // Regular expressions that users write. They have Go's syntax, as in Docker, and take linear time. JavaScript's own engine
 // backtracks, so one pattern could hold the thread that also answers DNS and sends heartbeats.
 import { RE2JS, RE2JSException } from 're2js';
+import { patternSize } from './pattern_size.ts';
 
-function compile(pattern: string): RE2JS | RE2JSException {
+/** Instructions, and characters. A match may run each instruction for each character of a text. `.{1,1000}` has 2,000. */
+const MAX_PATTERN_SIZE = 2_500;
+export const TOO_LARGE = `it is too large, with more than ${MAX_PATTERN_SIZE} parts once its counts are written out: use + or * in place of large counts`;
+
+/** @returns the expression, or `TOO_LARGE`, or why the text is none, in Go's words */
+export function compilePattern(pattern: string): RE2JS | string {
+  // A count with hundreds of digits makes the size NaN.
+  if (pattern.length > MAX_PATTERN_SIZE || !(patternSize(pattern) <= MAX_PATTERN_SIZE)) {
+    return TOO_LARGE;
+  }
   try {
     return RE2JS.compile(pattern);
   } catch (error) {
     if (error instanceof RE2JSException) {
-      return error;
+      return error.message;
     }
     throw error;
   }
 }
 
-/** Why the text is no regular expression, in Go's words; undefined when it is one. */
+/** Why the text is no regular expression; undefined when it is one. */
 export function patternMistake(pattern: string): string | undefined {
-  const compiled = compile(pattern);
-  return compiled instanceof RE2JS ? undefined : compiled.message;
-}
-
-/** Tests whether the pattern is found in a text, or equals it. As in Docker's filters, a bad pattern is no error. */
-export function patternTest(pattern: string): (text: string) => boolean {
-  const compiled = compile(pattern);
-  return (text) => text === pattern || (compiled instanceof RE2JS && compiled.test(text));
-}
-
-/** Tests whether the pattern is found in a text. Check it with `patternMistake` first. */
-export function patternSearch(pattern: string): (text: string) => boolean {
-  const compiled = RE2JS.compile(pattern);
-  return (text) => compiled.test(text);
+  const compiled = compilePattern(pattern);
+  return typeof compiled === 'string' ? compiled : undefined;
 }
 
 /**
@@ -39,8 +37,8 @@ export function patternReplace(
   pattern: string,
   replacement: string,
 ): ((text: string) => string | undefined) | undefined {
-  const compiled = compile(pattern);
-  if (!(compiled instanceof RE2JS)) {
+  const compiled = compilePattern(pattern);
+  if (typeof compiled === 'string') {
     return undefined;
   }
   return (text) => {

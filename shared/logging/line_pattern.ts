@@ -1,7 +1,7 @@
 // The pattern of a search in logs. A regular expression is far slower than a search for bytes, so this also finds words
 // without which no line can match. Pure.
 import { SkeinError } from '../errors.ts';
-import { patternMistake, patternSearch } from '../formats/user_pattern.ts';
+import { patternSearch } from '../pattern_match.ts';
 
 /** Characters. The time of a match grows with the pattern. */
 const MAX_PATTERN_LENGTH = 1_000;
@@ -23,16 +23,9 @@ export interface LinePattern {
 
 /** The empty pattern matches every line. @throws SkeinError `bad-pattern` */
 export function linePattern(pattern: string): LinePattern {
-  const mistake =
-    pattern.length > MAX_PATTERN_LENGTH
-      ? `it has more than ${MAX_PATTERN_LENGTH} characters`
-      : patternMistake(pattern);
-  if (mistake !== undefined) {
-    throw new SkeinError(
-      'invalid',
-      'bad-pattern',
-      `invalid pattern: ${mistake}. Write a regular expression, with \\ before a plain ( [ . * + or ?`,
-    );
+  if (pattern.length > MAX_PATTERN_LENGTH) {
+    const mistake = `it has more than ${MAX_PATTERN_LENGTH} characters`;
+    throw new SkeinError('invalid', 'bad-pattern', `invalid pattern: ${mistake}. Write a shorter one`);
   }
   const search = SPECIAL.test(pattern) ? patternSearch(pattern) : (text: string) => text.includes(pattern);
   return {

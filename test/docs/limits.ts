@@ -260,6 +260,13 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ['Log files that wait for compression', 'worker/kept_logs', 'MAX_WAITING_BYTES', 'bytes', GIVES_WAY],
     ['Characters of `--grep`', 'shared/logging', 'MAX_PATTERN_LENGTH', 'count', REFUSED],
     [
+      'Parts of a pattern of `--grep` or of a filter, with its counts written out',
+      'shared/formats',
+      'MAX_PATTERN_SIZE',
+      'count',
+      REFUSED,
+    ],
+    [
       'Nodes of a cluster that searches its logs',
       'daemon/api/logs',
       'MAX_SEARCHED_NODES',

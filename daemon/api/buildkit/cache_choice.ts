@@ -1,6 +1,6 @@
 // Which parts of the build cache the filters and limits of `buildx du` and `builder prune` choose. Pure.
-import { RE2JS } from 're2js';
 import { SkeinError } from '../../../shared/errors.ts';
+import { patternSearch } from '../../../shared/pattern_match.ts';
 import type { CacheUsage } from '../../../worker/build/api.ts';
 import { notImplemented } from '../errors.ts';
 import { CACHE_TYPES } from '../system/json/disk_usage.ts';
@@ -36,8 +36,8 @@ function readCondition(text: string): (usage: CacheUsage) => boolean {
     return (usage) => (read(usage) === value) === (operator === '==');
   }
   try {
-    const expression = RE2JS.compile(value);
-    return (usage) => expression.matcher(read(usage)).find();
+    const matches = patternSearch(value);
+    return (usage) => matches(read(usage));
   } catch {
     throw new SkeinError('invalid', 'bad-filter', `invalid filter '${text}': it takes a regular expression`);
   }

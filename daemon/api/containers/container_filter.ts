@@ -1,7 +1,7 @@
 // The filters of `docker ps` and `docker container prune`. A filter or value that is not known is refused by name, as Docker
 // does.
 import { SkeinError } from '../../../shared/errors.ts';
-import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { patternTest } from '../../../shared/pattern_match.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import type { ImageConfig } from '../../../worker/image/api.ts';
 import { type ContainerView, isUp, networkNames } from '../../../worker/plain_container/api.ts';

@@ -1,5 +1,5 @@
 // The filters of `docker network prune` and `docker network ls`.
-import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { patternTest } from '../../../shared/pattern_match.ts';
 import type { Labels } from '../../../shared/model/meta.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import { hasLabel, isTrue, requireKnown } from '../filter_values.ts';

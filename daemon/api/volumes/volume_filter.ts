@@ -1,5 +1,5 @@
 // Which volumes the filters of `docker volume ls` and `docker volume prune` choose.
-import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { patternTest } from '../../../shared/pattern_match.ts';
 import type { Filters } from '../../../shared/protocol/control.ts';
 import { ANONYMOUS_LABEL, type LocalVolume } from '../../../worker/volume/api.ts';
 import { hasLabel, isTrue, requireKnown } from '../filter_values.ts';

@@ -1,5 +1,5 @@
 // The calls on networks. They refuse specs that can never work. The allocator chooses subnets and VXLAN identifiers.
-import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { patternTest } from '../../../shared/pattern_match.ts';
 import { newId } from '../../../shared/ids.ts';
 import {
   type Cidr,

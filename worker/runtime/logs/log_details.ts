@@ -1,6 +1,6 @@
 // The details that `logs --details` shows with each line, as the options of the log driver choose them (`labels`, `env`,
 // `tag` …). Pure.
-import { patternTest } from '../../../shared/formats/user_pattern.ts';
+import { patternTest } from '../../../shared/pattern_match.ts';
 import {
   DEFAULT_LOG_DRIVER,
   isServerDriver,
