@@ -104,14 +104,17 @@ function runsOf(lines: readonly FoundLine[]): readonly (readonly FoundLine[])[] 
 
 function bytesOf({ Time, Task, Text, Base64 }: FoundLine, head: string, flags: LogFlags): readonly Buffer[] {
   const before = flags.timestamps ? `${Time} ${head}` : head;
-  return Base64 !== undefined && (flags.raw || Task.Tty)
-    ? [Buffer.from(before), Buffer.from(Base64, 'base64'), LINE_FEED]
-    : [Buffer.from(`${before}${Text}\n`)];
+  if (flags.raw && Base64 !== undefined) {
+    return [Buffer.from(before), Buffer.from(Base64, 'base64'), LINE_FEED];
+  }
+  // A terminal ends each line with a carriage return.
+  const text = Task.Tty && !flags.raw ? Text.replace(/\r$/, '') : Text;
+  return [Buffer.from(`${before}${text}\n`)];
 }
 
-/** What stands between a line's time and its text. The lines of a task with a terminal get no prefix. */
+/** What stands between a line's time and its text. */
 function headOf(task: LoggedTask, flags: LogFlags, services: readonly Service[]): string {
-  if (flags.raw || task.Tty) {
+  if (flags.raw) {
     const details = [
       `com.docker.swarm.node.id=${task.NodeID}`,
       `com.docker.swarm.service.id=${task.ServiceID}`,

@@ -114,6 +114,17 @@ describe('service logs', () => {
     });
   });
 
+  it.each([
+    ['stack logs --stack shop old', 'old.2.gone01234567@h3    | paid\n'],
+    ['stack logs --raw --stack shop old', 'paid\r\n'],
+  ])('%s treats a task with a terminal like any other', async (line, stdout) => {
+    daemon.answers = searched({
+      Tasks: [{ ...Tasks[0], Tty: true }],
+      Lines: [{ ...Lines[0], Text: 'paid\r' }],
+    });
+    expect((await run(line)).stdout).toBe(stdout);
+  });
+
   it('send the range in days and the pattern, and fail if the search does', async () => {
     daemon.answers = searched({ Error: 'the leader changed' });
     expect((await run('service logs --since 3d --until 1d --grep a.b old')).code).toBe(1);

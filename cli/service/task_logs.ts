@@ -25,7 +25,7 @@ interface Collector {
   readonly take: (line: LogLine) => Promise<void>;
 }
 
-/** The lines of a task with a terminal get no prefix. @returns the exit code */
+/** @returns the exit code */
 export async function printLogs(
   { api, stdout, stderr, now, interrupt }: Context,
   target: Target,
@@ -43,7 +43,7 @@ export async function printLogs(
         stdout: true,
         stderr: true,
         timestamps: flags.timestamps || collector !== undefined,
-        details: !(flags.raw || target.tty) || flags.details,
+        details: !flags.raw || flags.details,
         ...range,
       },
       signal,
@@ -67,7 +67,7 @@ export async function printLogs(
       const time =
         collector === undefined ? '' : (TIME.exec(sent.toString('latin1', 0, TIME_LENGTH))?.[0] ?? '');
       const line = flags.timestamps ? sent : sent.subarray(time.length);
-      const data = flags.raw || target.tty ? line : await formatLine(line, prefix, flags);
+      const data = flags.raw ? line : await formatLine(line, prefix, flags);
       await (collector === undefined ? writePaced(out, data, signal) : collector.take({ time, out, data }));
     }
     return 0;

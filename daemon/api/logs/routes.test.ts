@@ -33,8 +33,8 @@ function nodeOf(kind: Kind, base: Node = node({ id: kind })): Node {
 
 async function cluster(...kinds: readonly Kind[]) {
   const [here, there] = [new NodeBed(), new NodeBed()];
-  const running = here.add('running');
-  const removed = there.add('removed', { labels: { [STACK_LABEL]: 'bank' } });
+  const running = here.add('running', { serviceId: 'web' });
+  const removed = there.add('removed', { serviceId: 'web', labels: { [STACK_LABEL]: 'bank' } });
   await here.write(running, piece(0, 'a') + piece(2, 'c') + piece(3, 'unfin', 'P'));
   await there.write(removed, piece(1, 'b'));
   await there.remove(removed);
@@ -75,7 +75,7 @@ async function cluster(...kinds: readonly Kind[]) {
     const lines = records.flatMap(linesOf).map(({ Task, Text }) => `${Task.NodeName} ${Text}`);
     return { statusCode, body, lines, warnings: records.flatMap(({ Warning }) => Warning ?? []).sort() };
   };
-  return { bed, running, ask };
+  return { bed, there, running, ask };
 }
 
 it('merges the nodes by time, and names each one whose lines are missing', async () => {
@@ -115,6 +115,21 @@ it.each([
     headers: { 'skein-as': 'ana' },
   });
   expect([answer.statusCode, answer.body.includes('"Text":"b"')]).toEqual([status, status === 200]);
+});
+
+it("a new service has none of the lines of a removed one with its name, and a search names that one's id", async () => {
+  const { there, ask } = await cluster('sound');
+  const former = there.add('former', { serviceId: 'oldweb' });
+  await there.write(former, piece(0, 'passed'));
+  await there.remove(former);
+  const own = ['h1 a', 'sound b', 'h1 c', 'h1 unfin'];
+  expect(await ask('service=web')).toMatchObject({ lines: own, warnings: [] });
+  expect(await ask('service=web&tail=9')).toMatchObject({ lines: own, warnings: [] });
+  expect(await ask('service=web&grep=a$')).toMatchObject({ lines: ['h1 a'], warnings: [] });
+  const { lines, warnings } = await ask('service=web&grep=passed');
+  const advised = /`skein service logs (\w+)`/.exec(warnings.join())?.[1];
+  expect(lines).toEqual([]);
+  expect((await ask(`service=${advised}&grep=passed`)).lines).toEqual(['sound passed']);
 });
 
 it('follows on where the search has ended, with the pattern and an unfinished line', async () => {

@@ -21,6 +21,7 @@ import { readLogRange } from '../swarm/logs.ts';
 import { askedNode, ClusterSearch, isTooOld } from './cluster_search.ts';
 import { followLogs } from './follow.ts';
 import { followRequests } from './follow_requests.ts';
+import { withoutFormerServices } from './former_services.ts';
 import { postQuery } from './node_answer.ts';
 import { serviceSubject, stackSubject, type Subject } from './subject.ts';
 
@@ -80,7 +81,8 @@ export function logSearchRoutes(app: FastifyInstance, backend: LogSearchBackend,
     checkKnown(subject, search);
     async function* records(): AsyncGenerator<LogRecord, void, undefined> {
       try {
-        yield* search.records();
+        const isSearch = pattern !== '' || range.since !== 0 || range.until !== 0;
+        yield* withoutFormerServices(search.records(), subject.present, isSearch);
         if (follow && requests) {
           // It keeps its channels, so it still counts as running.
           yield { CaughtUp: true };

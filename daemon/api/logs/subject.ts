@@ -2,6 +2,7 @@
 import { stackOf } from '../../../shared/access/reach/reach.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import type { Id } from '../../../shared/model/meta.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { LogSelector } from '../../../shared/protocol/logs.ts';
 import type { LogQuery } from '../../../worker/kept_logs/node_search.ts';
@@ -13,6 +14,8 @@ const TASK_ID = /(?:^|\.)([0-9a-z]{12,25})$/;
 
 export interface Subject {
   readonly names: Pick<LogQuery, 'stack' | 'services' | 'task'>;
+  /** The ids of the services that exist, by name. */
+  readonly present: ReadonlyMap<string, Id>;
   /** What exists, and so may write more. */
   readonly selector: LogSelector;
   /** @returns what neither the managers know nor these services of the nodes explain */
@@ -34,6 +37,7 @@ export async function stackSubject(
     .filter(({ spec }) => services.length === 0 || services.includes(spec.name));
   return {
     names: { stack, services, task: '' },
+    present: new Map(present.map(({ id, spec }) => [spec.name, id])),
     selector: { serviceIds: present.map(({ id }) => id), taskIds: [], nodeIds: [] },
     unknown: (found) => {
       const name = services.find((one) => !found.has(one) && !present.some(({ spec }) => spec.name === one));
@@ -45,7 +49,7 @@ export async function stackSubject(
   };
 }
 
-/** A service by name or id, else a task. The logs of a service include those of earlier ones with its name. */
+/** A service by name or id, else a task. */
 export async function serviceSubject(
   control: Control,
   ref: string,
@@ -56,6 +60,7 @@ export async function serviceSubject(
     requireStack(context.caller, `service ${service.spec.name}`, stackOf(service.spec));
     return {
       names: { stack: '', services: [service.spec.name], task: '' },
+      present: new Map([[service.spec.name, service.id]]),
       selector: { serviceIds: [service.id], taskIds: [], nodeIds: [] },
       unknown: () => undefined,
     };
@@ -66,6 +71,7 @@ export async function serviceSubject(
   }
   return {
     names: { stack: '', services: [ref], task: task?.id ?? TASK_ID.exec(ref)?.[1] ?? '' },
+    present: new Map(),
     selector: { serviceIds: [], taskIds: task === undefined ? [] : [task.id], nodeIds: [] },
     unknown: (found) => (task === undefined && found.size === 0 ? `task or service ${ref}` : undefined),
   };
