@@ -15,9 +15,19 @@ it('a shell reads the same values from a keys file', () => {
   );
 });
 
-it.each(['sesame', 'KEY=open sesame', 'KEY="sesame"', 'KEY=$sesame', 'KEY='])(
+it.each(['sesame', 'KEY="open sesame', 'KEY="a$sesame"', 'KEY=$sesame', 'KEY='])(
   'the line %s is refused and not repeated',
   (line) => {
-    expect(() => parseKeys(line, 'keys')).toThrow(/^keys:1: write (?!.*sesame)/);
+    expect(() => parseKeys(line, 'keys')).toThrow(/^line 1 of keys (?!.*sesame)/);
   },
 );
+
+it.each([
+  ['KEY="open sesame"', 'open sesame'],
+  ['KEY=sesame # of the server', 'sesame'],
+  ["  export KEY = 'a#$b' # note", 'a#$b'],
+  ['KEY="a\\"b"', 'a"b'],
+  ["KEY='a\\'", 'a\\'],
+])('the line %s is read as in .env', (line, KEY) => {
+  expect(parseKeys(line, 'keys')).toEqual({ KEY });
+});

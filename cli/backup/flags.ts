@@ -1,4 +1,5 @@
 // The flags that name a repository's keys and a moment. Secrets come from files, and no error repeats a line of them.
+import { readKeyFile } from '../../shared/formats/key_file.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { text, type Values } from '../flags/flag.ts';
 import { readTextFile } from '../opts/text_file.ts';
@@ -55,18 +56,15 @@ export async function readAccess(repository: string | undefined, flags: Values<t
   };
 }
 
-/** Takes only lines that a shell reads in the same way, because a restore by restic alone has the shell read this file. */
 export function parseKeys(content: string, path: string): Readonly<Record<string, string>> {
-  const pairs = content.split('\n').flatMap((line, index) => {
-    if (/^\s*(?:#|$)/.test(line)) {
-      return [];
-    }
-    const [, name, plain, quoted] =
-      /^(?:export )?([A-Z_]+)=(?:([\w+/=.,:@%-]+)|'([^']+)')\s*$/.exec(line) ?? [];
-    if (name === undefined) {
-      throw new CliError(`${path}:${index + 1}: write NAME=value, or NAME='value' if it has blanks or signs`);
-    }
-    return [[name, plain ?? quoted]];
-  });
-  return Object.fromEntries(pairs);
+  const read = readKeyFile(content, { names: /^[A-Z_]+$/, earlierValue });
+  if (read.keys === undefined) {
+    throw new CliError(`line ${read.line} of ${path} ${read.problem}`);
+  }
+  return Object.fromEntries(read.keys.map(({ name, value }) => [name, value]));
+}
+
+function earlierValue(line: string): string | undefined {
+  const [, plain, quoted] = /^(?:export )?[A-Z_]+=(?:([\w+/=.,:@%-]+)|'([^']+)')$/.exec(line) ?? [];
+  return plain ?? quoted;
 }

@@ -54,11 +54,22 @@ export function checkHttpsSettings(labels: Labels, keys: AcmeKeys = {}, before: 
   }
 }
 
-/** A stored key stays until it is replaced, or its setting goes. An empty one is removed. */
+/**
+ * A stored key stays until it is replaced, or its setting goes. An empty one is removed.
+ * @throws SkeinError `bad-spec`
+ */
 export function keysAfter(labels: Labels, stored: AcmeKeys = {}, given: AcmeKeys = {}): AcmeKeys | undefined {
-  const dns = given.dns ?? (labels[ACME_LABELS.dns] && stored.dns);
+  const dns = given.dns === undefined ? labels[ACME_LABELS.dns] && stored.dns : storedForm(given.dns);
   const binding = given.binding ?? (labels[ACME_LABELS.bindingId] && stored.binding);
   return dns || binding ? { ...(dns && { dns }), ...(binding && { binding }) } : undefined;
+}
+
+function storedForm(file: string): string {
+  const { stored, problem } = readDnsKeys(file);
+  if (stored === undefined) {
+    throw new SkeinError('invalid', 'bad-spec', `invalid --acme-dns-keys-file: ${problem}`);
+  }
+  return stored;
 }
 
 function exampleProblem(labels: Labels, before: Labels): string | undefined {
@@ -70,14 +81,7 @@ function exampleProblem(labels: Labels, before: Labels): string | undefined {
 }
 
 function dnsKeysProblem(labels: Labels, { dns }: AcmeKeys): string | undefined {
-  if (dns === undefined) {
-    return undefined;
-  }
-  if (!labels[ACME_LABELS.dns]) {
-    return '--acme-dns-keys-file needs --acme-dns';
-  }
-  const { problem } = readDnsKeys(dns);
-  return problem && `invalid --acme-dns-keys-file: ${problem}`;
+  return dns === undefined || labels[ACME_LABELS.dns] ? undefined : '--acme-dns-keys-file needs --acme-dns';
 }
 
 function bindingProblem(labels: Labels, { binding }: AcmeKeys): string | undefined {

@@ -1,10 +1,13 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the files have variables
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readDnsKeys } from './acme_keys.ts';
+import { readDnsKeys, storedDnsKeys } from './acme_keys.ts';
+
+const keysOf = (file: string) => Object.fromEntries(storedDnsKeys(readDnsKeys(file).stored ?? ''));
 
 it('takes the lines of an env file and of a shell, and expands nothing', () => {
-  const { keys = [] } = readDnsKeys('# Cloudflare\nexport CF_Token="a $b"\n\n CF_Zone_ID=c=d \nE=\'"\'\n');
-  expect(Object.fromEntries(keys)).toEqual({ CF_Token: 'a $b', CF_Zone_ID: 'c=d', E: '"' });
+  const keys = keysOf('# Cloudflare\nexport CF_Token="a $b"\n\n CF_Zone_ID=c=d \nE=\'"\'\n');
+  expect(keys).toEqual({ CF_Token: 'a $b', CF_Zone_ID: 'c=d', E: '"' });
 });
 
 it.each(['PATH', 'LD_PRELOAD', 'BASH_ENV', 'NODE_OPTIONS', 'PYTHONPATH', 'HOME', 'DEBUG', '_hook'])(
@@ -17,16 +20,58 @@ it.each(['PATH', 'LD_PRELOAD', 'BASH_ENV', 'NODE_OPTIONS', 'PYTHONPATH', 'HOME',
 it.each(['c2VjcmV0', 'c2VjcmV0cw==', 'A=', 'A B=c', 'A=b\0'])(
   'refuses the line %j without repeating it',
   (line) => {
-    expect(readDnsKeys(line).problem).toBe('line 1 is not KEY=VALUE');
+    expect(readDnsKeys(line).problem).toBe('line 1 is not NAME=value, or has an empty value');
   },
 );
 
-it('reads back any value in quotes', () => {
+it.each([
+  ['export A="abc" # may edit "the" zone', 'abc'],
+  ["A='abc'\t#note", 'abc'],
+  ['A = abc # note', 'abc'],
+  ['A: "a b"\r\n', 'a b'],
+  ['A=pa$word#1', 'pa$word#1'],
+  ['A=a$$b\\n', 'a$$b\\n'],
+  ["A='a\\'", 'a\\'],
+  ['A="a"b"', 'a"b'],
+  ["A='${B} #1'", '${B} #1'],
+])('reads %j as %j', (file, A) => {
+  expect(keysOf(file)).toEqual({ A });
+});
+
+it.each([
+  ['A=sesame # note', 'has a #'],
+  ['A=sesame\t#note', 'has a #'],
+  ['A= # sesame', 'has a #'],
+  ['A=${sesame}', 'has a $'],
+  ['A="ses\\"ame"', 'a backslash'],
+  ['A= sesame', 'a blank'],
+  ['A=“sesame”', 'curly quotes'],
+  ['A="sesame', 'closing quote'],
+  ['A="sesame";', 'goes on after it'],
+  ['A="sesame" B="c"', 'goes on after it'],
+])('refuses %j, which could mean two values', (file, cause) => {
+  expect(readDnsKeys(file).problem).toContain(cause);
+  expect(readDnsKeys(file).problem).not.toContain('sesame');
+});
+
+it('a file that 1.2.0 has stored keeps its meaning', () => {
+  expect([...storedDnsKeys('# note\nexport A=a #1\r\nB="b\\n"').values()]).toEqual(['a #1', 'b\\n']);
+});
+
+it('a line of 1.2.0 keeps its value or is refused, unless a comment follows its quotes', () => {
+  const value = fc.string({ unit: fc.constantFrom(...'ab "\'\\$#{}=:'), minLength: 1 });
   fc.assert(
-    fc.property(
-      fc.string({ minLength: 2 }),
-      (value) => readDnsKeys(`KEY="${value}"`).keys?.get('KEY') === value,
-    ),
+    fc.property(value, (written) => {
+      fc.pre(!/^["'].*["']\s+#/.test(written));
+      expect([undefined, storedDnsKeys(`A=${written}`).get('A')]).toContain(keysOf(`A=${written}`)['A']);
+    }),
+    { seed: 71, numRuns: 3_000 },
+  );
+});
+
+it('reads back any value in single quotes', () => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^[ -&(-~]{2,}$/), (value) => keysOf(`KEY='${value}'`)['KEY'] === value),
     { seed: 71 },
   );
 });

@@ -1,9 +1,11 @@
 // Reads the keys of a DNS hook, which become its environment. No message has a value, or a line that may be one. Pure.
+import { readKeyFile } from '../formats/key_file.ts';
 
 /** The longest are RSA keys in base64. */
 export const MAX_ACME_KEYS_BYTES = 32 * 1024;
 
-const LINE = /^(?:export\s+)?([A-Za-z_]\w{0,63})=([^\0]*)$/;
+const NAME = /^[A-Za-z_]\w{0,63}$/;
+const STORED_LINE = /^(?:export\s+)?([A-Za-z_]\w{0,63})=([^\0]*)$/;
 /** These choose what a program loads and runs, or where it leaves what it knows. */
 const REFUSED = [
   /^(?:PATH|HOME|TMPDIR|ENV|IFS|CDPATH|GLOBIGNORE|PS4|SHELL|SHELLOPTS|BASH.*|ZDOTDIR|XDG_.*|_.*)$/,
@@ -14,37 +16,54 @@ const REFUSED = [
 ];
 
 export type DnsKeys =
-  | { readonly keys: ReadonlyMap<string, string>; readonly problem?: undefined }
-  | { readonly keys?: undefined; readonly problem: string };
+  | { readonly stored: string; readonly problem?: undefined }
+  | { readonly stored?: undefined; readonly problem: string };
 
-/** Takes lines of `KEY=VALUE`, also with `export` and quotes as acme.sh's manual has them. Nothing is expanded. */
+/** Reads a person's file. The stored form has each value in quotes, so every release reads the same from it. */
 export function readDnsKeys(text: string): DnsKeys {
   if (text.length > MAX_ACME_KEYS_BYTES) {
     return { problem: `it has more than ${MAX_ACME_KEYS_BYTES} bytes` };
   }
-  const keys = new Map<string, string>();
-  for (const [at, line] of text
-    .split('\n')
-    .map((one) => one.trim())
-    .entries()) {
-    if (line === '' || line.startsWith('#')) {
-      continue;
-    }
-    const [, name = '', given = ''] = LINE.exec(line) ?? [];
-    const value = /^(["'])(.*)\1$/.exec(given)?.[2] ?? given;
-    // A bare token in base64 ends with `=` or `==`.
-    if (/^=?$/.test(value)) {
-      return { problem: `line ${at + 1} is not KEY=VALUE` };
-    }
-    if (REFUSED.some((names) => names.test(name))) {
+  const read = readKeyFile(text, { names: NAME, earlierValue: (line) => storedKey(line)?.value });
+  if (read.keys === undefined) {
+    return { problem: `line ${read.line} ${read.problem}` };
+  }
+  const lines = new Map<string, string>();
+  for (const { line, name, value } of read.keys) {
+    if (changesPrograms(name)) {
       return {
-        problem: `line ${at + 1} sets ${name}, which changes how programs run: give only the provider's keys`,
+        problem: `line ${line} sets ${name}, which changes how programs run: give only the provider's keys`,
       };
     }
-    if (keys.has(name)) {
-      return { problem: `line ${at + 1} sets a key a second time` };
+    if (lines.has(name)) {
+      return { problem: `line ${line} sets a key a second time` };
     }
-    keys.set(name, value);
+    const stored = `${name}='${value}'`;
+    if (value.includes('\n') || storedKey(stored)?.value !== value) {
+      return {
+        problem: `line ${line} has a line break or a zero byte in its value: give such a key in base64`,
+      };
+    }
+    lines.set(name, stored);
   }
-  return { keys };
+  // An empty text would remove the keys.
+  const stored = lines.size === 0 ? text : [...lines.values()].join('\n');
+  return stored.length > MAX_ACME_KEYS_BYTES
+    ? { problem: `it has more than ${MAX_ACME_KEYS_BYTES} bytes, with quotes around each value` }
+    : { stored };
+}
+
+/** The environment of the hook. Releases before 1.3.0 stored the file as it was, and its keys keep their meaning. */
+export function storedDnsKeys(stored: string): ReadonlyMap<string, string> {
+  const keys = stored.split('\n').flatMap((line) => storedKey(line.trim()) ?? []);
+  return new Map(keys.filter(({ name }) => !changesPrograms(name)).map(({ name, value }) => [name, value]));
+}
+
+function storedKey(line: string): { readonly name: string; readonly value: string } | undefined {
+  const [, name, given = ''] = STORED_LINE.exec(line) ?? [];
+  return name === undefined ? undefined : { name, value: /^(["'])(.*)\1$/.exec(given)?.[2] ?? given };
+}
+
+function changesPrograms(name: string): boolean {
+  return REFUSED.some((names) => names.test(name));
 }

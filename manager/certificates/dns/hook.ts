@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { findHook } from '../../../shared/acme_hook.ts';
-import { readDnsKeys } from '../../../shared/api/acme_keys.ts';
+import { storedDnsKeys } from '../../../shared/api/acme_keys.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { OrderError } from '../errors.ts';
@@ -73,9 +73,9 @@ export function hookRunner({ clock, hostname, searchPath }: HookHost): RunHook {
     new OrderError('unavailable', `the DNS hook fails on manager ${hostname}: ${problem}`);
   return async (action, { name, value }, settings, signal) => {
     const hook = await findHook(settings.hook, searchPath);
-    const { keys, problem } = readDnsKeys(settings.keys);
-    if (hook.kind === 'unusable' || keys === undefined) {
-      throw failure(hook.kind === 'unusable' ? hook.problem : `its keys are invalid (${problem})`);
+    const keys = storedDnsKeys(settings.keys);
+    if (hook.kind === 'unusable') {
+      throw failure(hook.problem);
     }
     const call = action === 'present' ? 'add' : 'rm';
     const command =

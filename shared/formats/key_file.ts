@@ -1,0 +1,90 @@
+// Reads a file of keys and passwords, which has the syntax of `.env`. A misread key shows only weeks later. So no variable is
+// expanded, and a line that could mean two values is refused. No problem quotes the file. Pure.
+import { envEntries, type EnvValue } from './env_syntax.ts';
+import { typedLines } from './typed_text.ts';
+
+export interface Key {
+  readonly line: number;
+  readonly name: string;
+  readonly value: string;
+}
+
+export type KeyFile =
+  | { readonly keys: readonly Key[]; readonly problem?: undefined }
+  | { readonly keys?: undefined; readonly line: number; readonly problem: string };
+
+export interface KeyRules {
+  readonly names: RegExp;
+  /** The value that releases before 1.3.0 took from the line, if any. That password may be in use. */
+  readonly earlierValue: (line: string) => string | undefined;
+}
+
+type Reading = Omit<Key, 'line'> | { readonly problem: string };
+
+const QUOTE_IT = "write NAME='value', and a comment after the closing quote";
+const NO_KEY = 'is not NAME=value, or has an empty value';
+const VARIABLE = /\$[{$A-Za-z_]/;
+const BEGINNING = /^\s*(?:export\s+)?([^=:]*)[=:](.*)$/s;
+const QUOTED_WITH_COMMENT = /^(["'])(?:(?!\1).)*\1\s+#/s;
+const QUOTED = /^(["']).*\1$/s;
+
+/** A problem continues a sentence about its line. */
+export function readKeyFile(text: string, rules: KeyRules): KeyFile {
+  const keys: Key[] = [];
+  for (const [at, line] of typedLines(text).entries()) {
+    if (/^\s*(?:#|$)/.test(line)) {
+      continue;
+    }
+    const read = readLine(line.trim(), rules);
+    if ('problem' in read) {
+      return { line: at + 1, problem: read.problem };
+    }
+    keys.push({ line: at + 1, ...read });
+  }
+  return { keys };
+}
+
+function readLine(line: string, { names, earlierValue }: KeyRules): Reading {
+  const [entry, ...rest] = envEntries(line);
+  const [, , written = ''] = BEGINNING.exec(line) ?? [];
+  if (entry === undefined || !names.test(entry.name) || line.includes('\0')) {
+    return { problem: NO_KEY };
+  }
+  const value = rest.length === 0 ? entry.value : undefined;
+  // Earlier releases took the quotes and the comment for a part of the key, which no provider accepts.
+  const earlier = QUOTED_WITH_COMMENT.test(written) ? undefined : earlierValue(line);
+  // A bare token in base64 ends with `=` or `==`.
+  if (/^=?$/.test(earlier ?? value?.text ?? written)) {
+    return { problem: NO_KEY };
+  }
+  if (value === undefined) {
+    // Such as 'a\' or "a"b", which `.env` cannot read at all.
+    const isOneValue = QUOTED.test(written) && rest.every((other) => other.value === undefined);
+    return isOneValue && earlier !== undefined
+      ? { name: entry.name, value: earlier }
+      : { problem: `lacks a closing quote, or goes on after it: ${QUOTE_IT}` };
+  }
+  const doubt = doubtAbout(value, written, earlier);
+  return doubt === undefined ? { name: entry.name, value: value.text } : { problem: `${doubt}: ${QUOTE_IT}` };
+}
+
+function doubtAbout(
+  { quote, text }: EnvValue,
+  written: string,
+  earlier: string | undefined,
+): string | undefined {
+  if (quote === '' && /\s#/.test(earlier ?? (text.startsWith('#') ? written : text))) {
+    return 'has a # that may begin a comment or belong to the value';
+  }
+  if (quote === '' && /^[“”„‘’].*[“”‘’]$/.test(text)) {
+    return 'has the curly quotes of a word processor';
+  }
+  // A plain `pa$word` has always been the password itself.
+  const mayBeVariable = earlier === undefined ? VARIABLE.test(text) : /\$\{\w.*\}/.test(text);
+  if (quote !== "'" && mayBeVariable) {
+    return 'has a $, and no variable is expanded here';
+  }
+  return earlier === undefined || earlier === text
+    ? undefined
+    : 'has a blank or a backslash that may belong to the value or not';
+}
