@@ -1,4 +1,6 @@
 // What the commands `history` and `update` of secrets and configs have in common.
+import { loginWarnings } from '../../shared/api/domain_rule_data.ts';
+import { ruleLabel } from '../../shared/api/domain_rule_names.ts';
 import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { DataObject, Service } from '../client/types.ts';
 import type { Context } from '../context.ts';
@@ -78,12 +80,24 @@ export async function updateData(
     query: { version: Version.Index },
     body: { ...Spec, Data: data.toString('base64') },
   });
+  if (kind === 'secret') {
+    await warnOfLogin(context, Spec.Name, data);
+  }
   const [newest, ...older] = await versionsOf(context, kind, ID);
   stdout.write(`${Spec.Name} is at version ${newest?.Version}\n`);
   return await forEach(
     older.flatMap(({ Services }) => Services),
     (name) => untilInSequence(() => updateService(context, name, flags)),
   );
+}
+
+/** The call that updates a secret returns no warnings. */
+async function warnOfLogin({ api, stderr }: Context, secret: string, data: Uint8Array): Promise<void> {
+  const warnings = loginWarnings(secret, data);
+  const filters = { label: [`${ruleLabel('login')}=${secret}`] };
+  if (warnings.length > 0 && (await api.get<readonly Service[]>('/services', { filters })).length > 0) {
+    stderr.write(warnings.map((warning) => `${warning}\n`).join(''));
+  }
 }
 
 async function updateService(

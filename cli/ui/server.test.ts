@@ -90,7 +90,7 @@ test("a session gets only the page's own calls", async () => {
 
 test('each user of a shared page acts as a grant, and is signed out when that ends', async () => {
   const passwords = new Map(
-    readUsers('# team\r\nviewer:long enough: one\r\n\nci:long enough two\n', 'users'),
+    readUsers('# team\r\nviewer:long enough: one\r\n\nci:long enough two\n', 'users', expect.unreachable),
   );
   const { daemon, ask } = await bed({ passwords });
   const access = { Name: 'viewer', Role: 'view', Stacks: ['*'] };
@@ -128,7 +128,7 @@ test.each([
   ['\nlong enough, but without a name', 'line 2 of users must be'],
   ['ci:long enough one\nci:long enough two', 'line 2 of users repeats'],
 ])('the file of users %j is refused', (text, error) => {
-  expect(() => readUsers(text, 'users')).toThrow(error);
+  expect(() => readUsers(text, 'users', expect.unreachable)).toThrow(error);
 });
 
 test('a read-only server refuses actions and shells', async () => {

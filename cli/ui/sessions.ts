@@ -94,7 +94,9 @@ export class Sessions {
       throw new Refusal(429, 'Too many wrong passwords. Try again in a minute.');
     }
     // Nobody knows `secret`, so an unknown name fails in the same way and time.
-    if (!isSame(password, this.passwords.get(user) ?? this.secret)) {
+    const known = this.passwords.get(user) ?? this.secret;
+    // Nobody sees a blank beside the password in its file.
+    if (!isSame(password, known) && !isSame(password, known.trim() || known)) {
       this.failures.set(address, failed + 1);
       throw new Refusal(
         401,

@@ -7,6 +7,7 @@ import type { OwnAccessJson } from '../../shared/api/access.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import type { Endpoint } from '../client/host.ts';
 import { defineCommand } from '../command.ts';
+import type { Output } from '../context.ts';
 import { CliError, EXIT_INTERRUPTED, messageOf, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { oneLine } from '../format/controls.ts';
@@ -36,7 +37,7 @@ export const command = defineCommand({
   args: { min: 0, max: 0 },
   async run({ api, stdout, stderr, now, interrupt }, { flags }) {
     const tls = await readTls(flags.cert, flags.key);
-    const passwords = await readPasswords(flags['password-file'], flags['users-file']);
+    const passwords = await readPasswords(flags['password-file'], flags['users-file'], stderr);
     const listen = flags.listen ?? DEFAULT_LISTEN;
     const site = planSite({
       listen,
@@ -135,12 +136,15 @@ async function requireRoles(api: Client, { Name, Role }: OwnAccessJson): Promise
 async function readPasswords(
   passwordFile: string | undefined,
   usersFile: string | undefined,
+  stderr: Output,
 ): Promise<ReadonlyMap<string, string>> {
   if (passwordFile !== undefined && usersFile !== undefined) {
     throw new UsageError('give --password-file or --users-file, not both');
   }
   if (usersFile !== undefined) {
-    return readUsers(await readTextFile(usersFile, 'file of users'), usersFile);
+    return readUsers(await readTextFile(usersFile, 'file of users'), usersFile, (text) =>
+      stderr.write(`Warning: ${text}\n`),
+    );
   }
   return new Map(passwordFile === undefined ? [] : [['', await readPassword(passwordFile)]]);
 }

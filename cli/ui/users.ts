@@ -1,5 +1,6 @@
 // The people of a shared page. Each is a grant, and the daemon gives each only the rights of that grant.
 import type { OwnAccessJson } from '../../shared/api/access.ts';
+import { doubtsAbout, readUserFile } from '../../shared/formats/user_file.ts';
 import { ApiError, type Client } from '../client/client.ts';
 import { CliError } from '../errors.ts';
 
@@ -8,23 +9,34 @@ export const MIN_PASSWORD_CHARACTERS = 12;
 /** What a daemon before 1.2.0 gives every client. */
 const ALL_RIGHTS: OwnAccessJson = { Name: '', Role: 'admin', Stacks: ['*'] };
 
-/** @returns the passwords by the name of their grant. No error has a part of a password */
-export function readUsers(text: string, file: string): ReadonlyMap<string, string> {
+/** @returns the passwords by the name of their grant. No error or warning has a part of a password */
+export function readUsers(
+  text: string,
+  file: string,
+  warn: (text: string) => void,
+): ReadonlyMap<string, string> {
+  const malformed = (line: number) =>
+    new CliError(
+      `line ${line} of ${file} must be GRANT:PASSWORD, with a password of at least ${MIN_PASSWORD_CHARACTERS} characters`,
+    );
+  const read = readUserFile(text);
+  if (read.users === undefined) {
+    throw malformed(read.line);
+  }
   const users = new Map<string, string>();
-  for (const [at, line] of text.split(/\r?\n/).entries()) {
-    if (line.trim() === '' || line.startsWith('#')) {
-      continue;
-    }
-    const [, name, password = ''] = /^([\w.@-]+):(.*)$/s.exec(line) ?? [];
-    if (name === undefined || password.length < MIN_PASSWORD_CHARACTERS) {
-      throw new CliError(
-        `line ${at + 1} of ${file} must be GRANT:PASSWORD, with a password of at least ${MIN_PASSWORD_CHARACTERS} characters`,
-      );
+  for (const { line, name, written } of read.users) {
+    // The page ignores blanks around a password, but they have always counted for its length.
+    const password = written.slice(written.indexOf(':') + 1);
+    if (!/^[\w.@-]+$/.test(name) || password.length < MIN_PASSWORD_CHARACTERS) {
+      throw malformed(line);
     }
     if (users.has(name)) {
-      throw new CliError(`line ${at + 1} of ${file} repeats a grant: keep one of its lines`);
+      throw new CliError(`line ${line} of ${file} repeats a grant: keep one of its lines`);
     }
     users.set(name, password);
+  }
+  for (const doubt of doubtsAbout(read.users)) {
+    warn(`in ${file}, ${doubt}`);
   }
   if (users.size === 0) {
     throw new CliError(`${file} has no user: write a line GRANT:PASSWORD for each`);

@@ -1,52 +1,53 @@
 // Reads the secret of a login, and the config of a page. No problem quotes the content. Pure.
+import { NotText, readTypedText } from '../formats/typed_text.ts';
+import { doubtsAbout, loginProblem, readUserFile, type User, type UserFile } from '../formats/user_file.ts';
 
 export const MAX_USERS = 1_000;
-/** The proxy takes 32 KiB of headers, and a client encodes the line into a third more. */
-const MAX_LINE_LENGTH = 1_024;
 /** The proxy sends a page from one buffer, together with its headers. */
 export const MAX_PAGE_BYTES = 32_768;
-
-/** The forms that htpasswd, mkpasswd and `caddy hash-password` write. A compose file doubles the dollars. */
-const HASH = /^(?:\$\$?(?:apr1|2[abxy]?|[156y]|argon2(?:id?|d))\$|\{S?SHA\d*\})/;
 
 export type DataReading<Content> =
   | { readonly content: Content; readonly problem?: undefined }
   | { readonly content?: undefined; readonly problem: string };
 
-/** Each line `USER:PASSWORD`. Empty lines and those that begin with # do not count. */
+/** @returns each `USER:PASSWORD` that lets somebody in */
 export function readUsers(data: Uint8Array): DataReading<readonly string[]> {
-  const text = textOf(data);
-  if (text === undefined) {
-    return { problem: 'it is no text in UTF-8' };
+  const { content: users, problem } = usersOf(data);
+  if (users === undefined) {
+    return { problem };
   }
-  const users = new Set<string>();
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
-    if (line.trim() === '' || line.startsWith('#')) {
-      continue;
-    }
-    const problem = lineProblem(line);
-    if (problem !== undefined) {
-      return { problem: `line ${index + 1} ${problem}` };
-    }
-    users.add(line);
-  }
-  return users.size === 0 || users.size > MAX_USERS
-    ? { problem: `it must have 1 to ${MAX_USERS} lines USER:PASSWORD` }
-    : { content: [...users] };
+  const logins = users.flatMap(({ name, password, written }) => [`${name}:${password}`, written]);
+  return { content: [...new Set(logins)] };
 }
 
-function lineProblem(line: string): string | undefined {
-  const colon = line.indexOf(':');
-  if (colon < 1 || colon === line.length - 1) {
-    return 'lacks the user or the password: write USER:PASSWORD';
+/** For the person who has just given the secret. They tell something about its passwords. */
+export function loginWarnings(secret: string, data: Uint8Array): readonly string[] {
+  return doubtsAbout(usersOf(data).content ?? []).map((doubt) => `in the login ${secret}, ${doubt}`);
+}
+
+function usersOf(data: Uint8Array): DataReading<readonly User[]> {
+  let file: UserFile;
+  try {
+    file = readUserFile(readTypedText(data));
+  } catch (error) {
+    if (error instanceof NotText) {
+      return { problem: `it ${error.message}` };
+    }
+    throw error;
   }
-  if (HASH.test(line.slice(colon + 1))) {
-    return 'has a hashed password, as htpasswd writes it: write USER:PASSWORD with the password itself';
+  if (file.users === undefined) {
+    return { problem: `line ${file.line} ${file.problem}` };
   }
-  if (line.length > MAX_LINE_LENGTH || /\p{Cc}/u.test(line)) {
-    return `has a control character, or more than ${MAX_LINE_LENGTH} characters`;
+  for (const user of file.users) {
+    const problem = loginProblem(user);
+    if (problem !== undefined) {
+      return { problem: `line ${user.line} ${problem}` };
+    }
   }
-  return line === line.trim() ? undefined : 'begins or ends with a space, which nobody would type: remove it';
+  const { size } = new Set(file.users.map(({ written }) => written));
+  return size === 0 || size > MAX_USERS
+    ? { problem: `it must have 1 to ${MAX_USERS} lines USER:PASSWORD` }
+    : { content: file.users };
 }
 
 export function readPage(data: Uint8Array): DataReading<string> {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readPage, readUsers } from './domain_rule_data.ts';
+import { loginWarnings, readPage, readUsers } from './domain_rule_data.ts';
 import { problemText, readRules } from './domain_rule_labels.ts';
 import { shownRules } from './domain_rule_text.ts';
 import { readFront } from './front_labels.ts';
@@ -138,11 +138,48 @@ it('reads users from a file of any system', () => {
 });
 
 it.each([
+  ['UTF-16', Buffer.from('\uFEFFann:a\r\nbö:b\r\n', 'utf16le'), ['ann:a', 'bö:b']],
+  ['carriage returns', bytes('ann:a\rbö:b\r'), ['ann:a', 'bö:b']],
+  ['an indented comment', bytes('  # staff: all\nann:a'), ['ann:a']],
+  ['a blank after the colon', bytes('ann: a b'), ['ann:a b', 'ann: a b']],
+  ['blanks around the line', bytes(' ann :a\t'), ['ann:a', ' ann :a\t']],
+])('reads users with %s', (_what, file, logins) => {
+  expect(readUsers(file).content).toEqual(logins);
+  expect(loginWarnings('staff', file)).toEqual([]);
+});
+
+it.each([
+  ['ann:rqXexS6ZhobKA', 'htpasswd -d'],
+  ['ann:$7$CU..../....salt$hunter2hunter2hunter2', 'a hash'],
+  ['ann:{MD5}hunter2', 'a hash'],
+  [`ann:realm:${'5f'.repeat(16)}`, 'a hash'],
+  ['ann:"hunter2"', 'quotes'],
+  ['"ann:hunter2"', 'quotes'],
+  ['ann:hunter2 # sales', 'a comment'],
+])('keeps the login %s, and warns of it', (line, doubt) => {
+  expect(readUsers(bytes(line)).content).toEqual([line]);
+  const warnings = loginWarnings('staff', bytes(`bob:fine\n${line}`));
+  expect(warnings).toEqual([expect.stringMatching(`^in the login staff, line 2 .*${doubt}`)]);
+  expect(warnings.join()).not.toContain('hunter2');
+});
+
+it('each login is a line of the file, with or without its blanks', () => {
+  const part = fc.stringMatching(/^[a-z ]*[a-z][a-z ]*$/);
+  fc.assert(
+    fc.property(part, part, (name, password) => {
+      const logins = readUsers(bytes(`${name}:${password}\n`)).content;
+      expect(new Set(logins)).toEqual(new Set([`${name}:${password}`, `${name.trim()}:${password.trim()}`]));
+    }),
+    RUNS,
+  );
+});
+
+it.each([
   ['ann:ok\nbob:$apr1$hunter2$x', 'line 2 has a hashed password'],
   ['bob:$2y$05$hunter2', 'with the password itself'],
   ['bob:{SHA}hunter2', 'with the password itself'],
   ['hunter2', 'write USER:PASSWORD'],
-  ['bob:hunter2 ', 'a space'],
+  ['bob:hunter2\0', 'a zero byte at line 1'],
   ['# hunter2', '1 to 1000 lines'],
 ])('refuses the users %j without quoting them', (text, advice) => {
   const { problem } = readUsers(bytes(text));

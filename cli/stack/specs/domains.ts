@@ -1,7 +1,7 @@
 // Finds the domains of a service and their rules in its file. They become labels of the service, so that a change replaces
 // no task. Pure.
 import { DOMAIN_LABEL, readDomains } from '../../../shared/api/domain_label.ts';
-import { readPage, readUsers } from '../../../shared/api/domain_rule_data.ts';
+import { loginWarnings, readPage, readUsers } from '../../../shared/api/domain_rule_data.ts';
 import { meantLabel, ruleLabel } from '../../../shared/api/domain_rule_names.ts';
 import { domainDataOf, domainRulesOf, labelPath } from '../compose/references.ts';
 import type { Labels } from '../model.ts';
@@ -33,7 +33,7 @@ export function domainLabels(subject: Subject): Labels {
 }
 
 /** The file has the keys of the secret and of the config. The cluster knows each by a name that tells its content. */
-function dataLabels({ service, sources: { declared }, refuse }: Subject): Labels {
+function dataLabels({ service, sources: { declared }, refuse, warn }: Subject): Labels {
   const entries = domainDataOf(service).map(({ kind, key, rule }) => {
     const name = declared.names.get(`${kind} ${key}`) ?? key;
     const payload = declared.payloads.find((one) => one.kind === kind && one.name === name);
@@ -43,6 +43,9 @@ function dataLabels({ service, sources: { declared }, refuse }: Subject): Labels
       : payload && read(payload.data).problem;
     if (problem !== undefined) {
       refuse(labelPath(service, ruleLabel(rule)), `${kind} ${key} cannot serve as a ${rule}: ${problem}`);
+    }
+    for (const warning of kind === 'secret' && payload ? loginWarnings(key, payload.data) : []) {
+      warn(labelPath(service, ruleLabel(rule)), warning);
     }
     return [ruleLabel(rule), name];
   });

@@ -56,6 +56,7 @@ import {
 } from '../checks/service_in_cluster.ts';
 import { validateServiceSpec } from '../checks/service_spec.ts';
 import { promotingReturn, withHistory, withoutHistory } from './rollouts.ts';
+import { newLoginWarnings } from '../checks/domain_rules.ts';
 import { keepingStop, stoppedOrStarted, stopWarnings } from './stops.ts';
 import { joined, slicesOf } from '../pages.ts';
 
@@ -260,7 +261,7 @@ function decideCreation(
   const mayLeave = checkHomes({ ...sources, now }, undefined, service);
   return {
     service: withTypedConstraints(view, undefined, afterRequest(undefined, service, instant), mayLeave),
-    warnings: [...warnings, ...judgeProcessors(view, undefined, service)],
+    warnings: [...warnings, ...judgeProcessors(view, undefined, service), ...newLoginWarnings(view, spec)],
   };
 }
 
@@ -287,6 +288,7 @@ function decideUpdate(sources: HomeSources, request: UpdateRequest, instant: Ins
     ...judgeChange(serviceChecks(view, sources.places), stored, changed.spec),
     ...addressed.warnings,
     ...versionNotes(view, service.spec, changed.spec),
+    ...newLoginWarnings(view, changed.spec, service.spec),
   ];
   checkDrivers(sources, changed.spec, service);
   checkPluginOptions(sources, changed.spec, service);

@@ -1,4 +1,5 @@
 // Checks the rules of a service's domains, the secrets and configs that they name, and the cluster's trusted proxies.
+import { loginWarnings } from '../../../shared/api/domain_rule_data.ts';
 import { problemText } from '../../../shared/api/domain_rule_labels.ts';
 import { ruleLabel } from '../../../shared/api/domain_rule_names.ts';
 import { PROXY_PROTOCOL_LABEL, readFront, TRUSTED_PROXIES_LABEL } from '../../../shared/api/front_labels.ts';
@@ -39,6 +40,13 @@ export function checkRuleData(view: ReadView, spec: ServiceSpec, before: Service
       throw invalid(`label ${ruleLabel(kind === 'secret' ? 'login' : 'page')}: ${problem}`);
     }
   }
+}
+
+/** Only for a login that the service does not have now. */
+export function newLoginWarnings(view: ReadView, spec: ServiceSpec, before?: ServiceSpec): readonly string[] {
+  const secret = ruleData(view, spec, 'secret');
+  const isNew = secret !== undefined && secret.name !== (before && ruleDataNames(before, 'secret').at(-1));
+  return isNew ? loginWarnings(secret.name, secret.data) : [];
 }
 
 /** The services whose rules use the secret or config of this name, or would if it existed. */
