@@ -8,8 +8,8 @@ const { connect } = require('node:net');
 const PATIENCE_MS = 15_000;
 const RETRY_MS = 100;
 const ORPHAN_CHECK_MS = 2_000;
-/** Both commands name a socket if the address has a path. A grant has only one, so that word is ignored. */
-const DIAL = /^(?:docker|skein) (?:(?:--host[ =]|-H )\S+ )?system dial-stdio$/;
+/** Both commands name a socket if the address has a path. A grant has only one, so that word is ignored. docker quotes it. */
+const DIAL = /^(?:docker|skein) (?:(?:'?--host[ =]|-H )\S+ )?system dial-stdio$/;
 
 const [socketPath, name, id, asked = ''] = process.argv.slice(2);
 

@@ -1,6 +1,6 @@
 // Reads the public keys of a file. What is no public key is neither sent nor shown, because it may be a private one.
 import { createReadStream } from 'node:fs';
-import { isPrivateKey, PRIVATE_KEY_PROBLEM, readSshKey } from '../../shared/formats/ssh_key.ts';
+import { isPrivateKey, PRIVATE_KEY_PROBLEM, readSshKey, readSshKeys } from '../../shared/formats/ssh_key.ts';
 import { readBytes } from '../client/client.ts';
 import type { Input } from '../context.ts';
 import { CliError } from '../errors.ts';
@@ -28,13 +28,9 @@ export async function readKeyFile(path: string, stdin: Input): Promise<readonly 
     throw new CliError(`${name} ${PRIVATE_KEY_PROBLEM}`);
   }
   const keys: string[] = [];
-  for (const [at, line] of content.split('\n').entries()) {
-    if (/^\s*(?:#|$)/.test(line)) {
-      continue;
-    }
-    const read = readSshKey(line);
+  for (const read of readSshKeys(content)) {
     if ('problem' in read) {
-      throw new CliError(`line ${at + 1} of ${name} ${read.problem}`);
+      throw new CliError(`line ${read.line} of ${name} ${read.problem}`);
     }
     keys.push(read.key);
   }

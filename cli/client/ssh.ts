@@ -23,7 +23,9 @@ const EXIT_SSH = 255;
 const EXIT_NOT_FOUND = 127;
 /** Characters that are kept of what ssh says. */
 const SAID_MAX = 1_000;
-const UNKNOWN_KEY = ' No grant there has your key: it may have been removed, or the host is no manager.';
+const UNKNOWN_KEY =
+  ' No grant there has your key: it may have been removed, or the host is no manager.' +
+  " Or the key needs its passphrase, so load it by `ssh-add`. Or sshd's AllowUsers lacks the user skein.";
 
 /** The host stands behind `--`, so it is never taken for an option. */
 export function destinationArguments({ user, host, port }: SshTarget): readonly string[] {

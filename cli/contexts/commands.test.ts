@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -79,6 +80,24 @@ describe('skein context', () => {
     expect((await run(`context create prod ${prod.host}`)).code).toBe(0);
   });
 
+  it.each(['utf8', 'utf16le'] as const)('reads files in %s with a byte-order mark', (encoding) => {
+    const { store, home } = contextBed();
+    store.write('prod', { Addresses: ['ssh://old'] });
+    const save = (file: string, text: string) =>
+      writeFileSync(`${home}/.config/skein/${file}`, `\uFEFF${text}\r\n`, encoding);
+    save('contexts/prod.json', '{"Addresses": ["ssh://h1"], "Later": 1}');
+    save('current-context', 'prod');
+    expect(store.read(store.current()).Addresses).toEqual(['ssh://h1']);
+  });
+
+  it.each([
+    ['{"Addresses": ["ssh://h1"],}', 'it is no JSON'],
+    ['{"Addresses": "ssh://h1"}', 'Addresses must be a list'],
+    ['{"Addresses": ["ssh://h1"], "cluster_id": "P"}', '"cluster_id" must be spelled ClusterID'],
+  ])('refuses %s with the cause', (text, cause) => {
+    expect(parseContext(text)).toContain(cause);
+  });
+
   it('reads any text as a context with addresses, or as none', () => {
     const texts = fc.oneof(
       fc.string(),
@@ -89,7 +108,8 @@ describe('skein context', () => {
     );
     fc.assert(
       fc.property(texts, (text) => {
-        const { Addresses: [first] = ['none'], ClusterID = '' } = parseContext(text) ?? {};
+        const read = parseContext(text);
+        const { Addresses: [first] = ['none'], ClusterID = '' } = typeof read === 'string' ? {} : read;
         return typeof first === 'string' && typeof ClusterID === 'string';
       }),
       { seed: 72 },

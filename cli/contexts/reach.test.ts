@@ -145,6 +145,26 @@ exec "${process.execPath}" -e 'process.stdin.pipe(net.connect(process.argv[1].sl
     expect(stderr).toMatch(/^each manager of context prod fails in the same way: .+\n$/);
   });
 
+  it('lets completion rest for a minute after a refused login', async () => {
+    const { run, store, home, write } = contextBed();
+    write(
+      'bin/ssh',
+      `#!/bin/sh\necho >>${home}/logins; echo 'Permission denied (publickey).' >&2; exit 255\n`,
+    );
+    store.write('prod', { Addresses: ['ssh://h1'] });
+    store.use('prod');
+    const callsAfter = async (line: string) => {
+      await run(line, { env: { PATH: join(home, 'bin') } });
+      return readFileSync(join(home, 'logins')).length;
+    };
+    const TAB = '__complete service logs w';
+    const first = await callsAfter(TAB);
+    expect(await callsAfter(TAB)).toBe(first);
+    expect(await callsAfter('volume ls')).toBe(2 * first);
+    store.noteRefusal('prod', store.refusedAt('prod') - 60_000);
+    expect(await callsAfter(TAB)).toBe(3 * first);
+  });
+
   it("keeps the user's own sharing of logins", async () => {
     expect(await loginsFor(['h1'], { SETTINGS: 'controlpath /home/me/.ssh/c' })).toBe('h1 batch\n');
   });

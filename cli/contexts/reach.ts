@@ -9,6 +9,8 @@ import { ContextStore, type StoredContext } from './store.ts';
 const HEAD_START_MS = 1_300;
 /** Enough for a slow line, an election, or the touch of a hardware key. */
 const ANSWER_LIMIT_MS = 15_000;
+/** With a key that needs its passphrase, each Tab is a failed login. sshd shuts an address out after a few of them. */
+const REST_MS = 60_000;
 
 type Reached<C> = Extract<Finding<C>, { readonly client: C }>;
 
@@ -20,9 +22,19 @@ export async function reach<C extends Asker>(
 ): Promise<C> {
   const store = new ContextStore(endpoint.env);
   const stored = store.read(endpoint.name);
+  const isUnattended = endpoint.options.isUnattended === true;
+  if (isUnattended && Math.abs(Date.now() - store.refusedAt(endpoint.name)) < REST_MS) {
+    throw new ConnectionError(`context ${endpoint.name} has just refused the login`);
+  }
   const search = new Search({ ...endpoint, open }, stored, signal);
   const found = await search.run();
   if (found === undefined) {
+    if (
+      isUnattended &&
+      [...search.reasons.values()].some((reason) => reason.includes('Permission denied ('))
+    ) {
+      store.noteRefusal(endpoint.name, Date.now());
+    }
     signal.throwIfAborted();
     throw new ConnectionError(nobodyAnswers(endpoint.name, stored, search));
   }

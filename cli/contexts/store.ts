@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
+import { readTypedText } from '../../shared/formats/typed_text.ts';
 import { CliError, messageOf } from '../errors.ts';
 
 /** Stands for the daemon of this machine, and has no file. */
@@ -13,6 +14,7 @@ export const MAX_ADDRESSES = 16;
 const NAME = /^[a-z0-9][a-z0-9_.-]{0,62}$/;
 export const NAME_RULE = 'up to 63 small letters, digits, ".", "-" and "_", with a letter or digit first';
 const SUFFIX = '.json';
+const FIELDS = ['Addresses', 'ClusterID', 'Preferred'];
 
 export interface StoredContext {
   readonly Addresses: readonly string[];
@@ -49,9 +51,9 @@ export class ContextStore {
       throw noSuchContext(name);
     }
     const context = parseContext(text);
-    if (context === undefined) {
+    if (typeof context === 'string') {
       throw new CliError(
-        `${this.pathOf(name)} is damaged: run \`skein context rm --force ${name}\`, and create the context again`,
+        `${this.pathOf(name)} is damaged: ${context}. Mend it, or run \`skein context rm --force ${name}\`, and create the context again`,
       );
     }
     return context;
@@ -73,6 +75,20 @@ export class ContextStore {
     replaceFile(this.currentPath, name === DEFAULT_CONTEXT ? undefined : `${name}\n`);
   }
 
+  /** When sshd last refused a login that could ask nobody, epoch ms. 0 if it never has. */
+  refusedAt(name: string): number {
+    const [context, time] = (readText(this.refusalPath) ?? '').split(' ');
+    return context === name ? Number(time) : 0;
+  }
+
+  noteRefusal(name: string, now: number): void {
+    replaceFile(this.refusalPath, `${name} ${now}\n`);
+  }
+
+  private get refusalPath(): string {
+    return join(this.folder, 'refused-login');
+  }
+
   private get currentPath(): string {
     return join(this.folder, 'current-context');
   }
@@ -90,18 +106,38 @@ export function noSuchContext(name: string): CliError {
   );
 }
 
-export function parseContext(text: string): StoredContext | undefined {
+/** @returns the context, or what is wrong with the text */
+export function parseContext(text: string): StoredContext | string {
+  let json: unknown;
   try {
-    const { Addresses, ClusterID, Preferred } = JSON.parse(text);
-    const isSound =
-      Array.isArray(Addresses) &&
-      Addresses.length > 0 &&
-      Addresses.length <= MAX_ADDRESSES &&
-      [...Addresses, ClusterID ?? '', Preferred ?? ''].every((value) => typeof value === 'string');
-    return isSound ? { Addresses, ClusterID: ClusterID ?? undefined, Preferred } : undefined;
-  } catch {
-    return undefined;
+    json = JSON.parse(text);
+  } catch (error) {
+    return `it is no JSON (${messageOf(error).replace(/[\s\p{Cc}]+/gu, ' ')})`;
   }
+  const fields: Readonly<Record<string, unknown>> = { ...Object(json) };
+  // Other fields may be of a later release. But without its ClusterID, a context would accept any cluster.
+  for (const key of Object.keys(fields)) {
+    const meant = FIELDS.find((field) => field.toLowerCase() === key.toLowerCase().replace(/[\s_-]/g, ''));
+    if (meant !== undefined && meant !== key) {
+      return `the field ${JSON.stringify(key)} must be spelled ${meant}`;
+    }
+  }
+  const isText = (value: unknown) => typeof value === 'string';
+  const { Addresses } = fields;
+  const ClusterID = fields['ClusterID'] ?? undefined;
+  const Preferred = fields['Preferred'] ?? undefined;
+  if (
+    !Array.isArray(Addresses) ||
+    !Addresses.every(isText) ||
+    Addresses.length === 0 ||
+    Addresses.length > MAX_ADDRESSES
+  ) {
+    return `Addresses must be a list of 1 to ${MAX_ADDRESSES} texts`;
+  }
+  if ((ClusterID !== undefined && !isText(ClusterID)) || (Preferred !== undefined && !isText(Preferred))) {
+    return 'ClusterID and Preferred must be texts';
+  }
+  return { Addresses, ClusterID, Preferred };
 }
 
 /** A user of a container may have no home at all. */
@@ -114,7 +150,7 @@ function ownHome(): string {
 }
 
 function readText(path: string): string | undefined {
-  return unlessMissing(path, () => readFileSync(path, 'utf8'));
+  return unlessMissing(path, () => readTypedText(readFileSync(path)));
 }
 
 function unlessMissing<T>(path: string, read: (path: string) => T): T | undefined {

@@ -49,16 +49,18 @@ async function setUp(trustedUid = OWN_UID) {
   return { verdicts, say, forced };
 }
 
-it.each(['skein system dial-stdio', 'docker system dial-stdio', 'docker --host=unix:///x system dial-stdio'])(
-  'the forced command joins its streams to the daemon for `%s`',
-  async (asked) => {
-    const { verdicts, forced } = await setUp();
-    const running = forced(asked);
-    const input = 'x'.repeat(500_000);
-    running.child.stdin?.end(input);
-    expect([(await running).stdout === input, verdicts]).toEqual([true, ['ci']]);
-  },
-);
+it.each([
+  'skein system dial-stdio',
+  'docker system dial-stdio',
+  'docker --host=unix:///x system dial-stdio',
+  "docker '--host=unix:///x' system dial-stdio",
+])('the forced command joins its streams to the daemon for `%s`', async (asked) => {
+  const { verdicts, forced } = await setUp();
+  const running = forced(asked);
+  const input = 'x'.repeat(500_000);
+  running.child.stdin?.end(input);
+  expect([(await running).stdout === input, verdicts]).toEqual([true, ['ci']]);
+});
 
 it.each(['', 'internal-sftp', 'skein system dial-stdio\nid'])(
   'the forced command refuses %j',

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { keyLine, PRIVATE_KEY, publicKey } from '../../test/support/ssh_keys.ts';
-import { readSshKey } from './ssh_key.ts';
+import { readSshKey, readSshKeys } from './ssh_key.ts';
 
 const EXPONENT = Buffer.from([1, 0, 1]);
 const KEY = publicKey(1);
@@ -28,7 +28,38 @@ it.each([
   expect(readSshKey(` ${key}\t"ana" at home `)).toEqual({ key });
 });
 
+const block = (key: string, width: number) =>
+  [
+    '---- BEGIN SSH2 PUBLIC KEY ----',
+    'Comment: "a header that goes \\',
+    'on"',
+    ...(key.split(' ')[1]?.match(new RegExp(`.{1,${width}}`, 'g')) ?? []),
+    '---- END SSH2 PUBLIC KEY ----',
+  ].join('\r\n');
+
+it('reads blocks of RFC 4716 among lines, whatever their width', () => {
+  const rsa = keyLine('ssh-rsa', EXPONENT, modulus(2048));
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 72 }), (width) => {
+      const keys = readSshKeys(`# team\r\n${block(rsa, width)}\r\n\r\n${KEY} ana\r\n${block(KEY, width)}`);
+      expect(keys).toMatchObject([{ line: 2, key: rsa }, { key: KEY }, { key: KEY }]);
+    }),
+    { seed: 1 },
+  );
+});
+
 it.each([
+  ['is cut short', block(KEY, 64).slice(0, -9)],
+  ['is damaged', block(KEY.slice(0, -8), 64)],
+])('refuses a block that %s', (problem, text) => {
+  expect(readSshKeys(text)).toEqual([{ line: 1, problem: expect.stringContaining(problem) }]);
+});
+
+it.each([
+  ['is a private key', '---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----'],
+  ['the form SSH2', '— BEGIN SSH2 PUBLIC KEY —'],
+  ['the form PEM', '-----BEGIN PUBLIC KEY-----'],
+  ['has quotes', `"${KEY} ana"`],
   ['is a private key', PRIVATE_KEY],
   ['has options', `command="sh" ${KEY}`],
   ['is not one line', `${KEY}\n${KEY}`],

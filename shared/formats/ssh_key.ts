@@ -1,4 +1,5 @@
-// Reads a public key of ssh, as a line of a `.pub` file has it. No problem quotes its input, which may be a private key. Pure.
+// Reads public keys of ssh, as `.pub` files have them. No problem quotes its input, which may be a private key. Pure.
+import { typedLines } from './typed_text.ts';
 
 export type ReadKey = { readonly key: string } | { readonly problem: string };
 
@@ -6,6 +7,7 @@ export type ReadKey = { readonly key: string } | { readonly problem: string };
 const MAX_LINE_LENGTH = 8_192;
 const RSA_BITS = { min: 2_048, max: 16_384 };
 const ED25519_BYTES = 32;
+const BLOCK = { begin: '---- BEGIN SSH2 PUBLIC KEY ----', end: '---- END SSH2 PUBLIC KEY ----' };
 
 type Check = (field: Buffer) => boolean;
 
@@ -35,7 +37,40 @@ const FIELDS: ReadonlyMap<string, readonly Check[]> = new Map([
 export const PRIVATE_KEY_PROBLEM = 'is a private key: keep it secret, and give the file that ends in .pub';
 
 export function isPrivateKey(text: string): boolean {
-  return /PRIVATE KEY-|PuTTY-User-Key-File/.test(text);
+  return /PRIVATE KEY ?-|PuTTY-User-Key-File/.test(text);
+}
+
+/** A line of the file, from 1, and the key that begins there. */
+export type KeyInFile = ReadKey & { readonly line: number };
+
+/** Reads lines of OpenSSH, and the blocks of RFC 4716, as PuTTYgen saves them. Empty lines and comments do not count. */
+export function readSshKeys(text: string): readonly KeyInFile[] {
+  const lines = typedLines(text).map((line) => line.trim());
+  const keys: KeyInFile[] = [];
+  for (let at = 0; at < lines.length; at += 1) {
+    const line = lines[at] ?? '';
+    if (line.replaceAll('\u00a0', ' ') === BLOCK.begin) {
+      const end = lines.indexOf(BLOCK.end, at);
+      if (end < 0) {
+        return [...keys, { line: at + 1, problem: 'begins a key that is cut short: copy the whole file' }];
+      }
+      keys.push({ line: at + 1, ...readBlock(lines.slice(at + 1, end)) });
+      at = end;
+    } else if (line !== '' && !line.startsWith('#')) {
+      keys.push({ line: at + 1, ...readSshKey(line) });
+    }
+  }
+  return keys;
+}
+
+/** Headers have a colon, and a backslash continues them. The other lines are the key's bytes, which begin with its type. */
+function readBlock(lines: readonly string[]): ReadKey {
+  const unfolded = lines.join('\n').replaceAll('\\\n', '').split('\n');
+  const base64 = unfolded.filter((line) => !line.includes(':')).join('');
+  const type = fieldsOf(Buffer.from(base64, 'base64'))[0]?.toString('latin1');
+  return type === undefined
+    ? { problem: 'begins a key that is damaged: copy the whole file' }
+    : readSshKey(`${type} ${base64}`);
 }
 
 /** The key is its type and its base64, without the comment. A problem continues a sentence about the line. */
@@ -46,7 +81,7 @@ export function readSshKey(line: string): ReadKey {
   if (line.length > MAX_LINE_LENGTH || /[\n\r\0]/.test(line)) {
     return { problem: 'is not one line of a .pub file' };
   }
-  const words = line.trim().split(/[ \t]+/);
+  const words = line.trim().split(/[ \t\u00a0]+/);
   const [type = '', base64 = ''] = words;
   const checks = FIELDS.get(type);
   if (checks === undefined) {
@@ -66,8 +101,17 @@ export function readSshKey(line: string): ReadKey {
 }
 
 function typeProblem(words: readonly string[]): string {
+  if (FIELDS.has(words[0]?.replace(/^["'“]/, '') ?? '')) {
+    return 'has quotes around the key: remove them';
+  }
   if (words.some((word) => FIELDS.has(word))) {
     return 'has options before the key: remove them, because skein sets its own';
+  }
+  if (words.some((word) => word.includes('SSH2')) || words[0] === '----') {
+    return 'is a changed first or last line of a key in the form SSH2: copy the whole file';
+  }
+  if (/^-----BEGIN (?:RSA )?PUBLIC KEY-----$/.test(words.join(' '))) {
+    return 'is a key in the form PEM: give the .pub file, which `ssh-keygen -y -f PRIVATE-KEY` prints';
   }
   return words[0]?.endsWith('-cert-v01@openssh.com')
     ? 'is a certificate: give the public key itself'
