@@ -6,7 +6,8 @@ import { PROJECT, run, say } from './support/contender.ts';
 import { Lab, labOptions } from './support/lab.ts';
 import { mebibytes, seconds, table } from './support/numbers.ts';
 import { readOptions } from './support/options.ts';
-import { peakKib } from './support/processes.ts';
+import { peakKib, processorMs } from './support/processes.ts';
+import { countRestic } from './support/restic_count.ts';
 
 const FOLDERS = 200;
 
@@ -19,10 +20,13 @@ const lab = new Lab(labOptions());
 const root = `/var/lib/${lab.options.name}-lab`;
 const data = `${root}/h1/volumes/data/_data`;
 
+let daemons: ReadonlyMap<string, number> = new Map();
+const count = await countRestic();
+
 const onHost = (line: string) => lab.command('exec', 'h1', ...line.split(' '));
 const restic = (line: string) =>
   onHost(`restic -q -r ${root}/by-hand -p ${root}/keys --cache-dir ${root}/cache ${line}`);
-const peak = async () => mebibytes(await peakKib((await lab.daemons('h1')).get('skeind') ?? 0));
+const peak = async () => mebibytes(await peakKib(daemons.get('skeind') ?? 0));
 
 async function writeFiles(every: number): Promise<void> {
   for (let index = 0; index < files; index += every) {
@@ -31,13 +35,25 @@ async function writeFiles(every: number): Promise<void> {
   }
 }
 
+/** Of the daemons, and of the commands that this process has run. */
+async function spentMs(): Promise<number> {
+  const own = await processorMs([process.pid], { withChildren: false });
+  return (await processorMs([process.pid, ...daemons.values()])) - own;
+}
+
 /** Up to the moment when all is on the disk. */
 async function timed(work: () => Promise<string>) {
   await run('sync', ['-f', root]);
+  const before = { runs: await count.runs(), spentMs: await spentMs() };
   const start = performance.now();
   const output = await work();
   await run('sync', ['-f', root]);
-  return { ms: performance.now() - start, output };
+  return {
+    ms: performance.now() - start,
+    spentMs: (await spentMs()) - before.spentMs,
+    runs: (await count.runs()) - before.runs,
+    output,
+  };
 }
 
 async function compare(what: string, byHand: string, line: string): Promise<readonly string[]> {
@@ -45,7 +61,16 @@ async function compare(what: string, byHand: string, line: string): Promise<read
   const hand = await timed(() => restic(byHand));
   const own = await timed(() => onHost(`skein ${line}`));
   const pause = /paused for (.* s)/.exec(own.output)?.[1] ?? '';
-  return [what, seconds(own.ms), seconds(hand.ms), (own.ms / hand.ms).toFixed(2), pause, await peak()];
+  return [
+    what,
+    seconds(own.ms),
+    seconds(hand.ms),
+    (own.ms / hand.ms).toFixed(2),
+    (own.spentMs / hand.spentMs).toFixed(2),
+    String(own.runs),
+    pause,
+    await peak(),
+  ];
 }
 
 try {
@@ -57,8 +82,12 @@ try {
   await onHost('skein service create --name db --mount src=data,dst=/data web:1 /bin/sleep 9999');
   await onHost(`skein backup set --keys-file ${root}/keys --schedule @yearly ${root}/by-skein`);
   await restic('init');
+  daemons = await lab.daemons('h1');
   const backUp = (what: string) => compare(what, `backup ${data}`, 'backup now');
-  const rows = [['', 'skein', 'restic', 'ratio', 'paused', "skeind's peak"], await backUp('empty volume')];
+  const rows = [
+    ['', 'skein', 'restic', 'ratio', 'of processor time', "restic's runs", 'paused', "skeind's peak"],
+    await backUp('empty volume'),
+  ];
   await writeFiles(1);
   rows.push(await backUp('first backup'));
   await writeFiles(100);
@@ -70,4 +99,5 @@ try {
   process.stdout.write(`${values.megabytes} MB in ${files} files\n${table(rows)}\n`);
 } finally {
   await lab.command('down');
+  await count.end();
 }

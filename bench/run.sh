@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds if need be and runs one bench: ./bench/run.sh any_node|backup|build|cluster_up|command|containers|converge|counters|deploys|failover|figures|force|guard|https|image_store|image_travel|logs|net|propagation|pull|raft|scale|stack|stack_change|store|volume_move|watching [OPTIONS]
+# Builds if need be and runs one bench: ./bench/run.sh any_node|backup|backup_volumes|build|cluster_up|command|containers|converge|counters|deploys|failover|figures|force|guard|https|image_store|image_travel|logs|net|propagation|pull|raft|scale|stack|stack_change|store|volume_move|watching [OPTIONS]
 # The machine should be idle; figures of a busy one say little, ratios of the same run a little more.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-name=${1:?usage: bench/run.sh any_node|backup|build|cluster_up|command|containers|converge|counters|deploys|failover|figures|force|guard|https|image_store|image_travel|logs|net|propagation|pull|raft|scale|stack|stack_change|store|volume_move|watching [OPTIONS]}
+name=${1:?usage: bench/run.sh any_node|backup|backup_volumes|build|cluster_up|command|containers|converge|counters|deploys|failover|figures|force|guard|https|image_store|image_travel|logs|net|propagation|pull|raft|scale|stack|stack_change|store|volume_move|watching [OPTIONS]}
 shift
 [ -e "bench/$name.ts" ] || { echo "bench: no such bench: $name" >&2; exit 1; }
 ./deploy/prepare.sh --dev >&2
@@ -13,7 +13,7 @@ case $name in build | stack_change) ./deploy/docker-tools.sh ;; esac
 tools=
 case $name in
   build | cluster_up) tools=mmdebstrap ;;
-  backup) tools=restic ;;
+  backup | backup_volumes) tools=restic ;;
   logs) tools=zstd ;;
   command) tools=docker ;;
   volume_move) tools=rsync ;;
