@@ -1,5 +1,6 @@
 // skein stack deploy: files to a project, the project to specs, and then the course that rollout/ runs.
 import { isBuiltImage } from '../../shared/api/deployed_images.ts';
+import { RELEASE_COMMIT_LABEL } from '../../shared/api/stack_history.ts';
 import type { DataList } from '../client/cluster_data.ts';
 import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -14,8 +15,9 @@ import type { Project } from './compose/project.ts';
 import { partOfGoal, selectedKeys } from './daily/selection.ts';
 import { builtName, type ChosenImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
-import { readCommit, readOrigin } from './origin.ts';
+import { readAge, readCommit, readOrigin } from './origin.ts';
 import { followProject } from './project_context.ts';
+import { releasesAmong } from './releases.ts';
 import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
 import { readSources } from './sources.ts';
 import { translate } from './specs/translate.ts';
@@ -38,6 +40,7 @@ const FLAGS = {
     'Query the registry to resolve image digests ("always", "changed", "never") (default "always")',
   ),
   service: commaList('Deploy only this service, and leave the others as they are', 's'),
+  'skip-older': toggle('Change nothing if the git commit is an ancestor of the one that runs'),
 };
 
 export const command = defineCommand({
@@ -89,7 +92,14 @@ export const command = defineCommand({
       }
       const [place, commit] = await facts;
       const origin = { ...place, ...commit };
-      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin };
+      const releases = releasesAmong(cluster.data.config);
+      const age = await readAge(context, loaded.directory, commit[RELEASE_COMMIT_LABEL], releases);
+      if (age?.isOlder && flags['skip-older']) {
+        context.stderr.write(`Skipped: ${age.text}. Stack ${project.name} stays as it is.\n`);
+        return undefined;
+      }
+      const ageWarning = age?.isOlder ? `${age.text}, so this deploy takes the stack back` : age?.text;
+      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin, ageWarning };
       return keys === undefined ? goal : partOfGoal(goal, keys, cluster);
     });
   },

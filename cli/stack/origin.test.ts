@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
-import { originWarnings, readCommit, readOrigin, repositoryName } from './origin.ts';
+import { originWarnings, readAge, readCommit, readOrigin, repositoryName } from './origin.ts';
 
 it('names a repository alike in each form of its address, and never by its login', () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/);
@@ -75,4 +75,35 @@ it('names the commit of a folder, and says if a tracked file differs', async () 
   expect(await readCommit(process, top)).toEqual(commit);
   writeFileSync(join(top, 'tracked'), '2');
   expect(await readCommit(process, top)).toEqual({ ...commit, 'skein.stack.modified': 'true' });
+});
+
+it('tells an ancestor of the running commit, and says when the history is missing', async () => {
+  const top = mkdtempSync(join(tmpdir(), 'skt-origin-'));
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  const git = (line: string) => String(execFileSync('git', ['-C', top, ...line.split(' ')])).trim();
+  const commit = (title: string) => {
+    git(`-c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit --allow-empty -qm ${title}`);
+    return git('rev-parse HEAD');
+  };
+  git('init -q');
+  const [first, second] = [commit('first'), commit('second')];
+  git(`checkout -q -b other ${first}`);
+  const sibling = commit('sibling');
+  const release = (Commit: string) => ({ Release: 2, State: 'deployed', Commit }) as const;
+  const age = (own: string, running: string) => readAge(process, top, own, [release(running)]);
+
+  expect(await age(first, second)).toEqual({
+    isOlder: true,
+    text: `commit ${first.slice(0, 7)} is older than commit ${second.slice(0, 7)} of release 2`,
+  });
+  const pairs = [[second, first], [second, second], [sibling, second], [first, ''], [first, '--all']] as const;
+  expect(await Promise.all(pairs.map(([own, running]) => age(own, running)))).toEqual(pairs.map(() => undefined));
+  const afterFailure = [{ ...release(second), State: 'failed' as const }, release(first)];
+  expect(await readAge(process, top, first, afterFailure)).toBeUndefined();
+
+  git(`clone -q --depth 1 file://${top} shallow`);
+  const inShallow = () => readAge(process, join(top, 'shallow'), sibling, [release(first)]);
+  expect(await inShallow()).toEqual({ isOlder: false, text: expect.stringContaining('`git fetch --unshallow`') });
+  git('-C shallow fetch -q --unshallow');
+  expect(await inShallow()).toBeUndefined();
 });

@@ -1,17 +1,19 @@
 // Tells projects apart that give their stacks the same name, such as two whose files lie in a folder named docker.
+// It also tells if a checkout is older than the release that runs.
 import { execFile } from 'node:child_process';
 import {
   RELEASE_COMMIT_LABEL,
   RELEASE_FOLDER_LABEL,
   RELEASE_MODIFIED_LABEL,
   RELEASE_REPOSITORY_LABEL,
+  type ReleaseSummary,
 } from '../../shared/api/stack_history.ts';
 import type { Context } from '../context.ts';
 import { printable } from '../format/cells.ts';
 import type { Labels } from './model.ts';
 
-/** git answers from small files and its index. */
-const GIT_LIMIT_MS = 2_000;
+/** git answers from its index and its commits, but a runner may be busy. */
+const GIT_LIMIT_MS = 15_000;
 
 /** Empty if git fails. */
 function git({ env }: Pick<Context, 'env'>, cwd: string, ...words: readonly string[]): Promise<string> {
@@ -31,6 +33,44 @@ export async function readCommit(context: Pick<Context, 'env'>, folder: string):
   return commit === ''
     ? {}
     : { [RELEASE_COMMIT_LABEL]: commit, ...(changes !== '' && { [RELEASE_MODIFIED_LABEL]: 'true' }) };
+}
+
+export interface Age {
+  /** False if git cannot tell. */
+  readonly isOlder: boolean;
+  readonly text: string;
+}
+
+/**
+ * Undefined unless the commit is an ancestor of the one that runs, or may be one.
+ * @param releases newest first
+ */
+export async function readAge(
+  context: Pick<Context, 'env'>,
+  folder: string,
+  commit: string | undefined,
+  releases: readonly Pick<ReleaseSummary, 'Release' | 'State' | 'Commit'>[],
+): Promise<Age | undefined> {
+  const running = releases.find(({ State }) => State !== 'failed');
+  // The label comes from the cluster, and becomes an argument of git.
+  if (!commit || running === undefined || running.Commit === commit || !/^[0-9a-f]{40,64}$/.test(running.Commit)) {
+    return undefined;
+  }
+  const own = `commit ${commit.slice(0, 7)}`;
+  const other = `commit ${running.Commit.slice(0, 7)} of release ${running.Release}`;
+  const shared = await git(context, folder, 'merge-base', commit, running.Commit);
+  if (shared === commit) {
+    return { isOlder: true, text: `${own} is older than ${other}` };
+  }
+  if (shared !== '') {
+    return undefined;
+  }
+  const isShallow = (await git(context, folder, 'rev-parse', '--is-shallow-repository')) === 'true';
+  const fetch = isShallow ? 'git fetch --unshallow' : 'git fetch';
+  return {
+    isOlder: false,
+    text: `${own} may be older than ${other}, which this checkout cannot relate to it. \`${fetch}\` gets the missing commits`,
+  };
 }
 
 /** The labels that say in a release where it came from. */

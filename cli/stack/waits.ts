@@ -14,21 +14,24 @@ const SILENCE_MS = 10_000;
 const END_SLACK_MS = 120_000;
 const ENDED = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned'];
 
-/** Waits until no other command changes the stack. A rollout that nobody follows gives way meanwhile. */
-export async function awaitTurn(context: Context, stack: string, limitMs: number): Promise<void> {
+/**
+ * Waits until no other command changes the stack. A rollout that nobody follows gives way meanwhile.
+ * @param place the query of a command that also waits for those that came before it
+ */
+export async function awaitTurn(context: Context, stack: string, limitMs: number, place = () => ({})): Promise<void> {
   const { api, now, stderr } = context;
   const deadline = now() + limitMs + SILENCE_MS;
   const askOlder = olderManagers(context, stack);
   for (let isFirst = true; now() < deadline; isFirst = false) {
-    const { Busy, Release } =
-      (await api.get<StackJson>(stackPath(stack), { query: { awaited: true } }).catch(unlessOlder)) ??
+    const { Busy, Behind, Release } =
+      (await api.get<StackJson>(stackPath(stack), { query: { ...place(), awaited: true } }).catch(unlessOlder)) ??
       (await askOlder());
-    if (!Busy) {
+    if (!Busy && !Behind) {
       return;
     }
     if (isFirst) {
       const work = Release?.State === 'deploying' ? `has begun release ${Release.Release} of` : 'removes';
-      stderr.write(`Waiting for another command, which ${work} ${stack}.\n`);
+      stderr.write(`Waiting for another command, which ${Busy ? work : 'came first to deploy'} ${stack}.\n`);
     }
     await rest(context, POLL_MS.turn);
   }
@@ -39,7 +42,7 @@ export async function awaitTurn(context: Context, stack: string, limitMs: number
 function olderManagers(
   { api, now }: Context,
   stack: string,
-): () => Promise<Pick<StackJson, 'Busy' | 'Release'>> {
+): () => Promise<Pick<StackJson, 'Busy' | 'Behind' | 'Release'>> {
   let seen = { version: -1, at: 0 };
   return async () => {
     const [newest] = await readReleases(api, stack);

@@ -7,6 +7,8 @@ export interface StackJson {
   readonly OperationID: string;
   /** A rollout that is submitted now is refused. */
   readonly Busy: boolean;
+  /** With `?place=`: another command may come first. */
+  readonly Behind?: boolean;
   /** The newest. */
   readonly Release?: ReleaseSummary;
 }

@@ -8,6 +8,8 @@ export interface StackView {
   readonly operationId: Id;
   /** A rollout that is submitted now is refused. */
   readonly isBusy: boolean;
+  /** The caller has a place in the line, and another command may come first. */
+  readonly isBehind: boolean;
   /** Newest first. A list of stacks has only the newest. */
   readonly releases: readonly Release[];
 }
@@ -16,6 +18,10 @@ export interface GetStackRequest {
   readonly name: string;
   /** The caller waits for its turn, so a rollout that nobody follows gives way. */
   readonly isAwaited: boolean;
+  /** Names the caller's place in the stack's line, or is empty. A caller that does not wait gives the place up. */
+  readonly place: string;
+  /** Since the caller first asked for that place. */
+  readonly waitedMs: number;
 }
 
 export interface NewRelease extends Pick<Release, 'cause' | 'changes' | 'origin' | 'images'> {

@@ -38,7 +38,7 @@ function script(action: string, branch: string, more: Readonly<Record<string, st
 
 it('deploys the main branch as the live stack, and leaves no key behind', () => {
   expect(script('up', 'main').stdout).toBe(
-    'stack deploy --yes --prune --keep-data --rollback-on-failure shop | shop.test | \n',
+    'stack deploy --yes --prune --keep-data --skip-older --rollback-on-failure shop | shop.test | \n',
   );
   expect(readdirSync(join(folder, 'tmp'))).toEqual([]);
 });

@@ -62,10 +62,10 @@ async function deploy(specs: readonly ServiceSpec[], wish?: Partial<RolloutWish>
 async function awaitTurn(seconds: number, meanwhile?: () => Promise<unknown>): Promise<boolean> {
   for (let second = 0; second < seconds; second += 1) {
     await meanwhile?.();
-    await loops.api.getStack({ name: 's', isAwaited: true }, CONTEXT);
+    await loops.api.getStack({ name: 's', isAwaited: true, place: '', waitedMs: 0 }, CONTEXT);
     await loops.clock.advance(1_000);
   }
-  return (await loops.api.getStack({ name: 's', isAwaited: false }, CONTEXT)).isBusy;
+  return (await loops.api.getStack({ name: 's', isAwaited: false, place: '', waitedMs: 0 }, CONTEXT)).isBusy;
 }
 
 it('judges a release that nobody follows, prunes after that, and drops the plan', async () => {

@@ -19,10 +19,11 @@ import { changesNothing, makePlan, type Plan, type PlanOptions } from '../plan/p
 import { checkRights } from '../plan/rights.ts';
 import { dataLines, leftDataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
 import { tryPlan } from '../plan/trial.ts';
+import { PlaceInLine } from '../place_in_line.ts';
 import { readCluster, requireRollouts, stackServices, withForeignData } from '../read_cluster.ts';
 import { type Release, releasesAmong, specsOf } from '../releases.ts';
 import { traefikAdvice, traefikLines } from '../traefik/advice.ts';
-import { awaitTurn, checkInterrupt } from '../waits.ts';
+import { checkInterrupt } from '../waits.ts';
 import { adviceAfter, adviceAfterCancel, type Setback } from './advice.ts';
 import { followRollout, judgeServices, type Outcome } from './follow.ts';
 import { submit } from './submit.ts';
@@ -51,16 +52,20 @@ export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo
   readonly cause: string;
   /** Of the project's files. */
   readonly origin?: Labels;
+  /** Says that the files are older than those of the running release, or may be. */
+  readonly ageWarning?: string | undefined;
   /** Makes the missing images. It is called only for a plan that can work. */
   readonly build?: (() => Promise<WantedStack>) | undefined;
 }
 
-/** @param aim is asked again if another command changes the stack first */
+/** It is asked again if another command changes the stack first. Undefined: the stack stays as it is. */
+type Aim = (cluster: ClusterState) => Promise<Goal | undefined>;
+
 export async function rollOut(
   context: Context,
   stack: string,
   flags: RolloutFlags,
-  aim: (cluster: ClusterState) => Promise<Goal>,
+  aim: Aim,
 ): Promise<number> {
   if (flags.format !== undefined && flags.format !== 'json') {
     throw new UsageError(`invalid --format "${flags.format}": a plan is printed as text, or as json`);
@@ -68,34 +73,42 @@ export async function rollOut(
   if ((flags.timeout ?? 0) < 0) {
     throw new UsageError('invalid --timeout: give a duration such as 5m, or 0 for no limit');
   }
+  const place = new PlaceInLine(context, stack);
+  try {
+    return await takeTurns(context, stack, flags, aim, place);
+  } finally {
+    await place.leave();
+  }
+}
+
+async function takeTurns(context: Context, stack: string, flags: RolloutFlags, aim: Aim, place: PlaceInLine): Promise<number> {
   const progress = { ...context, stdout: progressOutput(context, flags) };
   const timeoutNs = flags.timeout ?? DEFAULT_TIMEOUT_NS;
-  const takeTurn = () => awaitTurn(context, stack, timeoutNs / 1e6 || Infinity);
-  let awaitedId: string | undefined;
   for (let turn = 0; turn < MAX_TURNS; turn += 1) {
+    if (!flags['dry-run']) {
+      await place.awaitTurn(timeoutNs / 1e6 || Infinity);
+    }
     const own = await readCluster(context.api, stack);
     const [last] = releasesAmong(own.data.config);
     if (!flags['dry-run']) {
       requireRollouts(own.nodes);
     }
-    // A release that is still open after its turn waits at a canary, or has lost its command of 1.1.0.
-    if (last?.State === 'deploying' && last.ID !== awaitedId && !flags['dry-run']) {
-      await takeTurn();
-      awaitedId = last.ID;
-      continue;
-    }
     const goal = await aim(own);
+    if (goal === undefined) {
+      return 0;
+    }
     const cluster = await withForeignData(context.api, own, goal.wanted);
     const build = flags['dry-run'] ? undefined : goal.build;
     const plan = await checkedPlan(context, cluster, { ...goal, build }, last, flags['remove-files']);
     const shown = withOriginWarning(plan, goal, own);
-    await present(context, flags['keep-data'] ? keepingData(shown) : shown, flags);
+    await present(context, flags['keep-data'] ? keepingData(shown) : shown, flags, place);
     if (flags['dry-run']) {
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
     }
     const { rollbackTo, cause, origin = {} } = goal;
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
+      await place.leave();
       if (!flags.detach) {
         const outcome = await judgeServices(progress, stack, watchedIn(plan), timeoutNs);
         checkOutcome(outcome, { stack, rollbackTo, canGoBack: false });
@@ -115,22 +128,24 @@ export async function rollOut(
       isRollback: rollbackTo !== undefined,
     });
     if (submitted !== undefined) {
+      await place.leave();
       const canGoBack =
         last === undefined ? own.services.length > 0 : releasesAmong(own.data.config).some(isGood);
       const isFirst = !canGoBack && own.services.length === 0;
       await attend(progress, plan, submitted, flags, { stack, rollbackTo, canGoBack, isFirst });
       return 0;
     }
-    await takeTurn();
   }
   throw new CliError(`cannot record a release of ${stack}: other commands keep changing it`);
 }
 
-function withOriginWarning(plan: Plan, { origin }: Goal, { data }: ClusterState): Plan {
+function withOriginWarning(plan: Plan, { origin, ageWarning }: Goal, { data }: ClusterState): Plan {
   const releases = releasesAmong(data.config).map(({ config }) => config.Spec.Labels ?? {});
-  return origin?.[RELEASE_FOLDER_LABEL] === undefined || changesNothing(plan)
-    ? plan
-    : { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...plan.warnings] };
+  if (origin?.[RELEASE_FOLDER_LABEL] === undefined || changesNothing(plan)) {
+    return plan;
+  }
+  const ofAge = ageWarning === undefined ? [] : [ageWarning];
+  return { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...ofAge, ...plan.warnings] };
 }
 
 function keepingData(plan: Plan): Plan {
@@ -170,7 +185,7 @@ export async function checkedPlan(
 }
 
 /** @throws CliError if the plan cannot work, or the user says no */
-async function present(context: Context, plan: Plan, flags: RolloutFlags): Promise<void> {
+async function present(context: Context, plan: Plan, flags: RolloutFlags, place: PlaceInLine): Promise<void> {
   const { stdin, stdout, stderr } = context;
   const asks = stdin.isTTY && stderr.isTTY && !flags.yes && !flags['dry-run'] && !changesNothing(plan);
   const cluster = await clusterName(context.api);
@@ -186,6 +201,10 @@ async function present(context: Context, plan: Plan, flags: RolloutFlags): Promi
   print(stderr, remarkLines(plan, widthOf(stderr)));
   if (plan.problems.length > 0) {
     throw new CliError('Nothing was changed.');
+  }
+  if (asks) {
+    // A person may never answer.
+    await place.leave();
   }
   const questions = [...(plan.leftData.length > 0 ? [leavingQuestion(plan)] : []), 'Go on?'];
   for (const question of asks ? questions : []) {

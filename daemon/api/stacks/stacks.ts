@@ -6,7 +6,7 @@ import { SkeinError } from '../../../shared/errors.ts';
 import type { Release } from '../../../shared/model/stack.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
-import type { StackView } from '../../../shared/protocol/stacks.ts';
+import type { GetStackRequest, StackView } from '../../../shared/protocol/stacks.ts';
 import { imageRights } from '../images/image_rights.ts';
 import { judgeIntent, refuseTogether } from '../access/intents.ts';
 import { authorName } from '../client_name.ts';
@@ -28,7 +28,8 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
     return call(control, context).catch(nameOldLeader('`skein stack`', control, context));
   };
   const getStack = (request: FastifyRequest, reply: FastifyReply) => {
-    const asked = { name: parameter(request, 'name'), isAwaited: new Query(request).boolean('awaited') };
+    const query = new Query(request);
+    const asked = { name: parameter(request, 'name'), isAwaited: query.boolean('awaited'), ...readPlace(query) };
     return ask(reply, (control, context) => control.getStack(asked, context));
   };
 
@@ -112,11 +113,22 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
   });
 }
 
-function writeStack({ name, operationId, isBusy, releases: [newest] }: StackView): StackJson {
+function readPlace(query: Query): Pick<GetStackRequest, 'place' | 'waitedMs'> {
+  const place = query.string('place');
+  const waited = query.string('waited') || '0';
+  if (!/^[\w-]{0,64}$/.test(place) || !/^\d{1,9}$/.test(waited)) {
+    const problem = 'invalid place in the line: give ?place= up to 64 letters and digits, and ?waited= milliseconds';
+    throw new SkeinError('invalid', 'bad-place', problem);
+  }
+  return { place, waitedMs: Number(waited) };
+}
+
+function writeStack({ name, operationId, isBusy, isBehind, releases: [newest] }: StackView): StackJson {
   return {
     Name: name,
     OperationID: operationId,
     Busy: isBusy,
+    ...(isBehind && { Behind: true }),
     ...(newest && { Release: writeRelease(newest) }),
   };
 }

@@ -80,7 +80,7 @@ set -f
 skein context create "$SKEIN_CONTEXT" $DEPLOY_MANAGERS >/dev/null
 
 if [ "$action" = up ]; then
-  skein stack deploy --yes --prune --keep-data --rollback-on-failure "$stack"
+  skein stack deploy --yes --prune --keep-data --skip-older --rollback-on-failure "$stack"
 else
   skein --context "$SKEIN_CONTEXT" stack rm --yes --volumes "$stack"
 fi

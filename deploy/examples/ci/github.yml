@@ -17,6 +17,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # With the whole history, a repeated job sees that a later commit runs.
+          fetch-depth: 0
       # The branch's name arrives as a variable, so that no shell reads it as code.
       - run: ci/deploy.sh "$ACTION" "$BRANCH"
         env:

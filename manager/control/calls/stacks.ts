@@ -21,6 +21,7 @@ import type { OperationProgress } from '../../operations/progress.ts';
 import { beginOperation } from '../../operations/records.ts';
 import { cancelRollout, isBusy, isDrivenByClient, openRollout, putStack } from '../../stacks/records.ts';
 import { allReleases, configSpecOf, releasesOf, setReleaseState } from '../../stacks/release_configs.ts';
+import { WaitingLines } from '../../stacks/waiting_lines.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
 import type { CallRunner } from '../call_runner.ts';
 import { checkedPlan, validateRollout } from '../checks/rollout_plan.ts';
@@ -33,6 +34,7 @@ const NO_ORIGIN = { folder: '', repository: '', commit: '', isModified: false };
 export class StackCalls {
   private readonly calls: CallRunner;
   private readonly progress: OperationProgress;
+  private readonly lines = new WaitingLines();
 
   constructor(calls: CallRunner, progress: OperationProgress) {
     this.calls = calls;
@@ -56,7 +58,8 @@ export class StackCalls {
   }
 
   /** Any name is a stack, which may have no release yet. */
-  get({ name, isAwaited }: GetStackRequest, context: CallContext): Promise<StackView> {
+  get(request: GetStackRequest, context: CallContext): Promise<StackView> {
+    const { name, isAwaited, place } = request;
     return this.calls.read(context, (view) => {
       const stack = this.viewOf(view, name, releasesOf(view, name));
       if (isAwaited && stack.isBusy && stack.operationId !== '') {
@@ -64,7 +67,15 @@ export class StackCalls {
         this.calls.wardenOf(context, view)?.requireStack('this', name);
         this.progress.noteWaiter(stack.operationId, this.calls.clock.monotonic());
       }
-      return stack;
+      // A caller that may not deploy the stack holds up nobody. Its plan tells it why.
+      if (place === '' || !unlessRefused(() => this.calls.wardenOf(context, view)?.requireStack('this', name))) {
+        return stack;
+      }
+      if (!isAwaited) {
+        this.lines.leave(request);
+        return stack;
+      }
+      return { ...stack, isBehind: !this.lines.stand(request, this.calls.clock.monotonic()) };
     });
   }
 
@@ -204,6 +215,7 @@ export class StackCalls {
       name,
       operationId: openRollout(view, name)?.id ?? '',
       isBusy: isBusy(view, name, releases[0], this.calls.store.now()),
+      isBehind: false,
       releases,
     };
   }

@@ -19,8 +19,8 @@ function encodeView(view: StackView): Encoded<StackView__Output> {
   return { ...view, releases: view.releases.map(encodeRelease) };
 }
 
-function decodeView({ name, operationId, isBusy, releases }: StackView__Output): StackView {
-  return { name, operationId, isBusy, releases: releases.map(decodeRelease) };
+function decodeView({ name, operationId, isBusy, isBehind, releases }: StackView__Output): StackView {
+  return { name, operationId, isBusy, isBehind, releases: releases.map(decodeRelease) };
 }
 
 function decodeNewRelease(wire: NewRelease__Output): NewRelease {
@@ -46,8 +46,8 @@ export const stackList = bytesCodec(
 
 export const getStackRequest = bytesCodec(
   messages.message('GetStackRequest'),
-  ({ name, isAwaited }: GetStackRequest) => ({ name, isAwaited }),
-  ({ name, isAwaited }): GetStackRequest => ({ name, isAwaited }),
+  ({ name, isAwaited, place, waitedMs }: GetStackRequest) => ({ name, isAwaited, place, waitedMs }),
+  ({ name, isAwaited, place, waitedMs }): GetStackRequest => ({ name, isAwaited, place, waitedMs }),
 );
 
 export const submitRolloutRequest = bytesCodec(

@@ -4,9 +4,13 @@
 export interface GetStackRequest {
   'name'?: (string);
   'isAwaited'?: (boolean);
+  'place'?: (string);
+  'waitedMs'?: (number);
 }
 
 export interface GetStackRequest__Output {
   'name': (string);
   'isAwaited': (boolean);
+  'place': (string);
+  'waitedMs': (number);
 }

@@ -7,6 +7,7 @@ export interface StackView {
   'operationId'?: (string);
   'isBusy'?: (boolean);
   'releases'?: (_skein_v1_Release)[];
+  'isBehind'?: (boolean);
 }
 
 export interface StackView__Output {
@@ -14,4 +15,5 @@ export interface StackView__Output {
   'operationId': (string);
   'isBusy': (boolean);
   'releases': (_skein_v1_Release__Output)[];
+  'isBehind': (boolean);
 }
