@@ -1,4 +1,5 @@
 // Sends a build to the daemon and follows it to its end.
+import type { BuildSourcesJson } from '../../shared/api/build_sources.ts';
 import type { Call } from '../client/client.ts';
 import { jsonLines } from '../client/json_lines.ts';
 import type { Context } from '../context.ts';
@@ -16,14 +17,21 @@ const PROGRESS = ['auto', 'plain', 'tty', 'quiet', 'rawjson'];
 type BuildMessage = Message & {
   readonly aux?: {
     readonly ID?: string;
+    readonly Sources?: BuildSourcesJson;
     readonly Running?: readonly string[];
     readonly Agent?: string;
     readonly Ticket?: string;
   };
 };
 
-/** @param source a folder, an archive, an address or `-` @returns the id of the image */
-export async function buildImage(context: Context, source: string, flags: BuildFlags): Promise<string> {
+export interface Built {
+  readonly id: string;
+  /** A daemon of 1.2.0 does not tell them. */
+  readonly sources: BuildSourcesJson | undefined;
+}
+
+/** @param source a folder, an archive, an address or `-` */
+export async function buildImage(context: Context, source: string, flags: BuildFlags): Promise<Built> {
   const progress = progressOf(flags, context);
   const agents = readAgents(flags.ssh ?? [], context.env);
   const secrets = secretsHeader(flags.secret ?? [], context.env);
@@ -47,6 +55,7 @@ export async function buildImage(context: Context, source: string, flags: BuildF
             ssh: [...agents.keys()],
             q: progress === 'quiet',
             running: progress === 'tty',
+            sources: progress !== 'rawjson',
           },
           headers,
           endless: true,
@@ -77,12 +86,12 @@ async function follow(
     agents,
     isJson,
   }: { readonly status: StatusLines; readonly agents: ReadonlyMap<string, string>; readonly isJson: boolean },
-): Promise<string> {
+): Promise<Built> {
   const drawn: string[] = [];
-  let id: string | undefined;
+  let built: Built | undefined;
   for await (const message of jsonLines<BuildMessage>(answer)) {
     const { aux, error } = message;
-    id = aux?.ID ?? id;
+    built = aux?.ID === undefined ? built : { id: aux.ID, sources: aux.Sources };
     if (aux?.Ticket !== undefined) {
       void answerAgentCall(context, agents.get(aux.Agent ?? ''), aux.Ticket);
     } else if (aux?.Running !== undefined) {
@@ -96,10 +105,10 @@ async function follow(
       throw new CliError(error);
     }
   }
-  if (id === undefined) {
+  if (built === undefined) {
     throw new CliError('the daemon ended the build without an image: see its log');
   }
-  return id;
+  return built;
 }
 
 function progressOf({ progress = 'auto', quiet }: BuildFlags, { stdout, env }: Context): string {

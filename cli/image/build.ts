@@ -18,7 +18,7 @@ export const command = defineCommand({
   flags: BUILD_FLAGS,
   args: { min: 1, max: 1 },
   async run(context, { args, flags }) {
-    const id = await buildImage(context, args[0] ?? '', flags);
+    const { id } = await buildImage(context, args[0] ?? '', flags);
     if (flags.iidfile !== undefined) {
       await writeFile(flags.iidfile, id).catch((error: unknown) => {
         throw new CliError(`cannot write ${flags.iidfile}: ${messageOf(error)}`);

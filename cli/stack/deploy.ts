@@ -1,6 +1,7 @@
 // skein stack deploy: files to a project, the project to specs, and then the course that rollout/ runs.
 import { isBuiltImage } from '../../shared/api/deployed_images.ts';
 import { RELEASE_COMMIT_LABEL } from '../../shared/api/stack_history.ts';
+import { RECIPE_LABEL } from '../../shared/api/stack_labels.ts';
 import type { DataList } from '../client/cluster_data.ts';
 import type { Info } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
@@ -148,7 +149,8 @@ export async function goalOf(
   for (const key of builds.keys()) {
     const reference = lastBuild(key);
     const volumes = reference === undefined ? undefined : await imageVolumes(context, reference, false);
-    lastBuilds.set(key, { reference: reference ?? builtName(project.name, key), volumes });
+    const recipe = sources.stored.get(serviceName(project.name, key))?.Labels?.[RECIPE_LABEL];
+    lastBuilds.set(key, { reference: reference ?? builtName(project.name, key), recipe, volumes });
   }
   const wanted = withImages(lastBuilds);
   const spared = new Set(loaded.inactive.map((key) => serviceName(project.name, key)));
@@ -165,7 +167,7 @@ export async function goalOf(
   return {
     ...goal,
     wanted: { ...wanted, warnings: [...wanted.warnings, note] },
-    build: async () => withImages(await buildAll(context, loaded, builds, flags.quiet)),
+    build: async () => withImages(await buildAll(context, loaded, builds, lastBuilds, flags.quiet)),
   };
 }
 

@@ -25,6 +25,8 @@ export interface ChosenImage {
   readonly reference: string;
   /** Of an image that a node has made under a tag that may move. */
   readonly id?: string | undefined;
+  /** Of a build: the value of `RECIPE_LABEL`. */
+  readonly recipe?: string | undefined;
   readonly platforms?: Placement['Platforms'];
   /** Neither its registry nor a node that made it has answered for it. */
   readonly isUnknown?: boolean;
@@ -54,6 +56,12 @@ export function largeArchivesOf(spec: ServiceSpec): readonly string[] {
 /** The image that a node has made under this name. */
 export async function madeImageId(api: Client, name: string): Promise<string | undefined> {
   return (await makerOf(api, name))?.ImageID;
+}
+
+/** True if a node that is up has the image that a node has made under this name. */
+export async function isAtHand(api: Client, name: string): Promise<boolean> {
+  const id = await madeImageId(api, name);
+  return id !== undefined && (await makerOf(api, id)) !== undefined;
 }
 
 /** @param keys of the services @param policy as `--resolve-image` has it */

@@ -82,7 +82,9 @@ it('tells an ancestor of the running commit, and says when the history is missin
   onTestFinished(() => rmSync(top, { recursive: true }));
   const git = (line: string) => String(execFileSync('git', ['-C', top, ...line.split(' ')])).trim();
   const commit = (title: string) => {
-    git(`-c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit --allow-empty -qm ${title}`);
+    git(
+      `-c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit --allow-empty -qm ${title}`,
+    );
     return git('rev-parse HEAD');
   };
   git('init -q');
@@ -96,14 +98,25 @@ it('tells an ancestor of the running commit, and says when the history is missin
     isOlder: true,
     text: `commit ${first.slice(0, 7)} is older than commit ${second.slice(0, 7)} of release 2`,
   });
-  const pairs = [[second, first], [second, second], [sibling, second], [first, ''], [first, '--all']] as const;
-  expect(await Promise.all(pairs.map(([own, running]) => age(own, running)))).toEqual(pairs.map(() => undefined));
+  const pairs = [
+    [second, first],
+    [second, second],
+    [sibling, second],
+    [first, ''],
+    [first, '--all'],
+  ] as const;
+  expect(await Promise.all(pairs.map(([own, running]) => age(own, running)))).toEqual(
+    pairs.map(() => undefined),
+  );
   const afterFailure = [{ ...release(second), State: 'failed' as const }, release(first)];
   expect(await readAge(process, top, first, afterFailure)).toBeUndefined();
 
   git(`clone -q --depth 1 file://${top} shallow`);
   const inShallow = () => readAge(process, join(top, 'shallow'), sibling, [release(first)]);
-  expect(await inShallow()).toEqual({ isOlder: false, text: expect.stringContaining('`git fetch --unshallow`') });
+  expect(await inShallow()).toEqual({
+    isOlder: false,
+    text: expect.stringContaining('`git fetch --unshallow`'),
+  });
   git('-C shallow fetch -q --unshallow');
   expect(await inShallow()).toBeUndefined();
 });

@@ -53,7 +53,12 @@ export async function readAge(
 ): Promise<Age | undefined> {
   const running = releases.find(({ State }) => State !== 'failed');
   // The label comes from the cluster, and becomes an argument of git.
-  if (!commit || running === undefined || running.Commit === commit || !/^[0-9a-f]{40,64}$/.test(running.Commit)) {
+  if (
+    !commit ||
+    running === undefined ||
+    running.Commit === commit ||
+    !/^[0-9a-f]{40,64}$/.test(running.Commit)
+  ) {
     return undefined;
   }
   const own = `commit ${commit.slice(0, 7)}`;

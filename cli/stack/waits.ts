@@ -18,14 +18,20 @@ const ENDED = ['complete', 'shutdown', 'failed', 'rejected', 'orphaned'];
  * Waits until no other command changes the stack. A rollout that nobody follows gives way meanwhile.
  * @param place the query of a command that also waits for those that came before it
  */
-export async function awaitTurn(context: Context, stack: string, limitMs: number, place = () => ({})): Promise<void> {
+export async function awaitTurn(
+  context: Context,
+  stack: string,
+  limitMs: number,
+  place = () => ({}),
+): Promise<void> {
   const { api, now, stderr } = context;
   const deadline = now() + limitMs + SILENCE_MS;
   const askOlder = olderManagers(context, stack);
   for (let isFirst = true; now() < deadline; isFirst = false) {
     const { Busy, Behind, Release } =
-      (await api.get<StackJson>(stackPath(stack), { query: { ...place(), awaited: true } }).catch(unlessOlder)) ??
-      (await askOlder());
+      (await api
+        .get<StackJson>(stackPath(stack), { query: { ...place(), awaited: true } })
+        .catch(unlessOlder)) ?? (await askOlder());
     if (!Busy && !Behind) {
       return;
     }

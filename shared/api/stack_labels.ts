@@ -7,6 +7,8 @@ export const CONTAINER_NAME_LABEL = 'skein.container-name';
 export const SERVICE_KEY_LABEL = 'skein.service-key';
 /** The id of an image that no registry has. */
 export const IMAGE_ID_LABEL = 'skein.stack.image-id';
+/** Digests of the sources from which the service's image was built. */
+export const RECIPE_LABEL = 'skein.stack.recipe';
 /** Addresses with commas. Each becomes the virtual IP on the network whose subnet has it. */
 export const VIRTUAL_IPS_LABEL = 'skein.virtual-ips';
 /** Names of the services that share data with this one, with commas. */

@@ -199,7 +199,10 @@ const control: Cases<typeof controlMethods> = {
   getOperation: [record({ ref: values.text, after: values.text }), operationView],
   cancelOperation: [record({ ref: values.text, author: values.text }), done],
   listStacks: [nothing, list(stackView)],
-  getStack: [record({ name: values.text, isAwaited: fc.boolean(), place: values.text, waitedMs: fc.nat() }), stackView],
+  getStack: [
+    record({ name: values.text, isAwaited: fc.boolean(), place: values.text, waitedMs: fc.nat() }),
+    stackView,
+  ],
   submitRollout: [
     fc.oneof(record(submission), record({ ...submission, release: newRelease })),
     record({ operationId: values.id, release: fc.nat() }),

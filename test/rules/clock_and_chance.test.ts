@@ -16,6 +16,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'cli/contexts/reach.ts': 'the client has no clock argument, and gives silent managers up',
   'cli/man/main.ts': 'runs when the package is built',
   'cli/service/pretty.ts': 'prints ages for a person',
+  'cli/stack/place_in_line.ts': 'names a place in a line, and limits the calls that keep it',
   'cli/stack/rollout/upload.ts': 'names of the objects that hold new data for a while',
   'cli/stack/run.ts': 'names of one-off commands',
   'cli/ui/server.ts': 'pings browsers, and reads their relative times',

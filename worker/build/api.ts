@@ -115,9 +115,15 @@ export type StepEvent = { readonly step: number } & (
     }
 );
 
+/** What a build has read. `BuildSourcesJson` explains the fields. */
+export interface Sources {
+  readonly digest: string;
+  readonly images: readonly { readonly id: string; readonly isPulled: boolean }[];
+}
+
 export type BuildEvent =
   | StepEvent
-  | { readonly kind: 'built'; readonly imageId: string }
+  | { readonly kind: 'built'; readonly imageId: string; readonly sources: Sources }
   /** As Docker's classic builder prints it. */
   | { readonly kind: 'output'; readonly text: string }
   | { readonly kind: 'pull'; readonly progress: PullProgress }

@@ -5,13 +5,18 @@ import type { ImageStore, LocalImage, PullProgress } from '../image/api.ts';
 import { isLocal, parsePlatform, platformName } from '../image/platform.ts';
 import { CACHED_STEP } from '../image/store/removal.ts';
 import type { BuildRequest } from './api.ts';
+import type { BuildSources } from './build_sources.ts';
 
 /** The empty image counts as a step, so `docker images` hides it. */
 const SCRATCH = `${CACHED_STEP}scratch`;
 
 export class BaseImages {
   private readonly images: ImageStore;
-  private readonly options: { readonly request: BuildRequest; readonly signal: AbortSignal };
+  private readonly options: {
+    readonly request: BuildRequest;
+    readonly sources: BuildSources;
+    readonly signal: AbortSignal;
+  };
   private readonly known = new Map<string, Promise<LocalImage>>();
 
   constructor({ images }: { readonly images: ImageStore }, options: BaseImages['options']) {
@@ -20,10 +25,18 @@ export class BaseImages {
   }
 
   /** @param platform empty: this node's */
-  get(name: string, platform: string, onProgress: (progress: PullProgress) => void): Promise<LocalImage> {
+  async get(
+    name: string,
+    platform: string,
+    onProgress: (progress: PullProgress) => void,
+  ): Promise<LocalImage> {
     const key = `${name} ${platform}`;
-    const image = this.known.get(key) ?? this.find(name, platform, onProgress);
-    this.known.set(key, image);
+    const found = this.known.get(key) ?? this.find(name, platform, onProgress);
+    this.known.set(key, found);
+    const image = await found;
+    if (name !== 'scratch') {
+      this.options.sources.noteImage(key, image);
+    }
     return image;
   }
 

@@ -11,6 +11,7 @@ import { localPlatform, platformName } from '../image/platform.ts';
 import { BUILD_RESULT } from '../image/store/removal.ts';
 import type { BuildOutput, BuildRequest, Tell } from './api.ts';
 import { BaseImages } from './base_images.ts';
+import { BuildSources } from './build_sources.ts';
 import type { BuildTools } from './build_tools.ts';
 import { Contexts } from './context/contexts.ts';
 import type { ContextDependencies } from './context/folder_context.ts';
@@ -35,7 +36,7 @@ export interface BuildOptions extends SpaceOptions {
   readonly signal: AbortSignal;
 }
 
-type Running = ContextDependencies & Pick<StageDependencies, 'request' | 'tell' | 'withSpace'>;
+type Running = ContextDependencies & Pick<StageDependencies, 'request' | 'sources' | 'tell' | 'withSpace'>;
 
 export async function build(tools: BuildTools, options: BuildOptions): Promise<LocalImage> {
   const { request, tell } = options;
@@ -48,7 +49,10 @@ export async function build(tools: BuildTools, options: BuildOptions): Promise<L
   const progress = new Progress(tell, signal);
   try {
     return await withSpace((space) =>
-      buildIn({ ...tools, request, tell, signal, progress, space, withSpace }, ending),
+      buildIn(
+        { ...tools, request, tell, signal, progress, sources: new BuildSources(), space, withSpace },
+        ending,
+      ),
     );
   } finally {
     ending.abort();
@@ -63,6 +67,12 @@ async function buildIn(running: Running, ending: ChildAbort): Promise<LocalImage
   if (request.checksFrontend) {
     checkFrontend(request.buildArgs.get('BUILDKIT_SYNTAX') ?? frontendOf(text));
   }
+  running.sources.note(
+    text,
+    [...request.buildArgs].sort(),
+    Object.entries(request.labels).sort(),
+    request.target,
+  );
   const parsed = parseDockerfile(text);
   const plan = planStages(parsed, { ...request, platform: platformArgs() });
   const sources = neededStages(plan).flatMap(({ instructions }) =>
@@ -143,7 +153,7 @@ async function buildStages(
 function deliver(
   { id }: LocalImage,
   output: BuildOutput,
-  { images, workers, space, progress, tell, signal }: Running,
+  { images, workers, space, progress, sources, tell, signal }: Running,
 ): Promise<void> {
   if (output.kind === 'files') {
     return progress.during(output.title, async (step) => {
@@ -159,7 +169,7 @@ function deliver(
   return progress.during('exporting to image', async (step) => {
     await images.hold(id, BUILD_RESULT + id);
     step.count(`writing image ${id}`, 0);
-    tell({ kind: 'built', imageId: id });
+    tell({ kind: 'built', imageId: id, sources: sources.summary() });
     tell({ kind: 'output', text: `Successfully built ${shortId(id)}\n` });
     for (const name of output.names) {
       await images.tag(id, name);

@@ -99,7 +99,7 @@ function findSource(source: string, copy: Copy, { digestOf, files }: ContextFile
 async function fetchSource(
   source: string,
   { checksum, keepsGitFolder, unpacks }: Copy,
-  { clock, request, space, signal }: StepTools,
+  { clock, request, sources, space, signal }: StepTools,
 ): Promise<FoundSource> {
   request.fence?.checkDownload();
   if (isGitAddress(source)) {
@@ -110,6 +110,7 @@ async function fetchSource(
     if (checksum !== undefined && !commit.startsWith(checksum)) {
       throw badChecksum(`${source} is at the commit ${commit}, not ${checksum}`);
     }
+    sources.note(source, commit);
     return { digest: commit, root: async () => folder, pattern: '/', unpacks: false };
   }
   const root = await space.directory();
@@ -117,6 +118,7 @@ async function fetchSource(
   if (checksum !== undefined && digest !== checksum) {
     throw badChecksum(`${source} has the digest ${digest}, not ${checksum}`);
   }
+  sources.note(source, digest);
   return { digest, root: async () => root, pattern: '*', unpacks: unpacks ?? false };
 }
 

@@ -2,6 +2,7 @@
 import { once } from '../../shared/once.ts';
 import type { LocalImage } from '../image/api.ts';
 import type { BuildRequest, Tell } from './api.ts';
+import type { BuildSources } from './build_sources.ts';
 import type { BuildTools } from './build_tools.ts';
 import type { Context, ContextFiles } from './context/context.ts';
 import type { LayerJob, TreeJob } from './files/job.ts';
@@ -11,6 +12,7 @@ import type { StepSpace } from './step_space.ts';
 export interface StepTools extends BuildTools {
   readonly request: BuildRequest;
   readonly cache: StepCache;
+  readonly sources: BuildSources;
   readonly space: StepSpace;
   /** The image that the step changes. */
   readonly imageId: string;
@@ -45,7 +47,7 @@ export function shortId(id: string): string {
 export async function filesFrom(
   from: string | undefined,
   patterns: readonly string[],
-  { sourceOf, space }: StepTools,
+  { sourceOf, sources, space }: StepTools,
 ): Promise<ContextFiles & { readonly isImage: boolean }> {
   const source = await sourceOf(from);
   if ('id' in source) {
@@ -54,7 +56,11 @@ export async function filesFrom(
   const selected = await source.select(patterns);
   return {
     isImage: false,
-    digestOf: (selection) => selected.digestOf(selection),
+    digestOf(selection) {
+      const digest = selected.digestOf(selection);
+      sources.note(from, selection, digest);
+      return digest;
+    },
     files: () => selected.files(),
   };
 }

@@ -12,7 +12,7 @@ import {
   FILES_REMOVE_LABEL,
   PROJECT_PATH_LABEL,
 } from '../../../shared/api/shipped_files.ts';
-import { STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
+import { RECIPE_LABEL, STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
 import { IMAGE_PATHS_LABEL } from '../../../shared/api/stack_names.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
 import { rulesOf } from '../../service/spec/domain_rules.ts';
@@ -127,10 +127,15 @@ function fieldsOf(spec: ServiceSpec): Readonly<Record<string, unknown>> {
 
 function ownLabels({ Labels }: ServiceSpec) {
   const rules = Object.keys(shownRules(readRules(Labels ?? {}).rules)).map((name) => RULE_PREFIX + name);
-  return [IMAGE_LABEL, IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, DOMAIN_LABEL, STOPPED_LABEL, ...rules].reduce(
-    without,
-    Labels ?? {},
-  );
+  return [
+    IMAGE_LABEL,
+    IMAGE_ID_LABEL,
+    IMAGE_PATHS_LABEL,
+    RECIPE_LABEL,
+    DOMAIN_LABEL,
+    STOPPED_LABEL,
+    ...rules,
+  ].reduce(without, Labels ?? {});
 }
 
 /** Of a field whose entries have names that may be shown. */

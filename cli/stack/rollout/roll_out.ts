@@ -81,7 +81,13 @@ export async function rollOut(
   }
 }
 
-async function takeTurns(context: Context, stack: string, flags: RolloutFlags, aim: Aim, place: PlaceInLine): Promise<number> {
+async function takeTurns(
+  context: Context,
+  stack: string,
+  flags: RolloutFlags,
+  aim: Aim,
+  place: PlaceInLine,
+): Promise<number> {
   const progress = { ...context, stdout: progressOutput(context, flags) };
   const timeoutNs = flags.timeout ?? DEFAULT_TIMEOUT_NS;
   for (let turn = 0; turn < MAX_TURNS; turn += 1) {

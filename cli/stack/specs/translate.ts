@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import {
   COMPOSE_LABEL,
   CONTAINER_NAME_LABEL,
+  RECIPE_LABEL,
   SERVICE_KEY_LABEL,
   VIRTUAL_IPS_LABEL,
 } from '../../../shared/api/stack_labels.ts';
@@ -103,6 +104,7 @@ function specOf(subject: Subject, storage: Storage, relations: Relations): Servi
         [COMPOSE_LABEL]: 'true',
         [IMAGE_LABEL]: service.image ?? image?.reference,
         [IMAGE_ID_LABEL]: image?.id,
+        [RECIPE_LABEL]: image?.recipe,
         [DEPENDS_ON_LABEL]: relations.orderLabel(key),
         [SERVICE_KEY_LABEL]: shortName(stack, Name) === key ? undefined : key,
         [CONTAINER_NAME_LABEL]: service.container_name,

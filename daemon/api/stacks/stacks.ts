@@ -29,7 +29,11 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
   };
   const getStack = (request: FastifyRequest, reply: FastifyReply) => {
     const query = new Query(request);
-    const asked = { name: parameter(request, 'name'), isAwaited: query.boolean('awaited'), ...readPlace(query) };
+    const asked = {
+      name: parameter(request, 'name'),
+      isAwaited: query.boolean('awaited'),
+      ...readPlace(query),
+    };
     return ask(reply, (control, context) => control.getStack(asked, context));
   };
 
@@ -117,7 +121,8 @@ function readPlace(query: Query): Pick<GetStackRequest, 'place' | 'waitedMs'> {
   const place = query.string('place');
   const waited = query.string('waited') || '0';
   if (!/^[\w-]{0,64}$/.test(place) || !/^\d{1,9}$/.test(waited)) {
-    const problem = 'invalid place in the line: give ?place= up to 64 letters and digits, and ?waited= milliseconds';
+    const problem =
+      'invalid place in the line: give ?place= up to 64 letters and digits, and ?waited= milliseconds';
     throw new SkeinError('invalid', 'bad-place', problem);
   }
   return { place, waitedMs: Number(waited) };

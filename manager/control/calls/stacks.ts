@@ -68,7 +68,10 @@ export class StackCalls {
         this.progress.noteWaiter(stack.operationId, this.calls.clock.monotonic());
       }
       // A caller that may not deploy the stack holds up nobody. Its plan tells it why.
-      if (place === '' || !unlessRefused(() => this.calls.wardenOf(context, view)?.requireStack('this', name))) {
+      if (
+        place === '' ||
+        !unlessRefused(() => this.calls.wardenOf(context, view)?.requireStack('this', name))
+      ) {
         return stack;
       }
       if (!isAwaited) {

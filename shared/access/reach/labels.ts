@@ -9,6 +9,7 @@ import {
   DATA_GROUP_LABEL,
   DEFAULT_ORDER_LABEL,
   IMAGE_ID_LABEL,
+  RECIPE_LABEL,
   SERVICE_KEY_LABEL,
   SKIPPED_JOBS_LABEL,
   STOPPED_LABEL,
@@ -52,7 +53,13 @@ const OF_BOTH = {
 export const serviceLabelsReach = byLabels({
   ...OF_BOTH,
   ...allHarmless(COMPOSE_LABEL, SERVICE_KEY_LABEL, DEFAULT_ORDER_LABEL, STOPPED_LABEL, SKIPPED_JOBS_LABEL),
-  ...allHarmless(IMAGE_ID_LABEL, IMAGE_PATHS_LABEL, 'skein.stack.paths', 'skein.stack.hostname.'),
+  ...allHarmless(
+    IMAGE_ID_LABEL,
+    IMAGE_PATHS_LABEL,
+    RECIPE_LABEL,
+    'skein.stack.paths',
+    'skein.stack.hostname.',
+  ),
   ...allHarmless(DETACHED_LABEL, REBALANCE_LABEL, CANARY_LABEL, DEADLINE_LABEL),
   ...allHarmless(
     'skein.schedule',

@@ -85,7 +85,9 @@ export class StackCommands {
   /** The submit call refuses the plan if the stack is still busy after this. */
   private async awaitTurn({ control }: ManagerProcess, name: string): Promise<void> {
     for (let looks = 0; looks < TURN.looks; looks += 1) {
-      if (!(await control.getStack({ name, isAwaited: true, place: '', waitedMs: 0 }, localContext())).isBusy) {
+      if (
+        !(await control.getStack({ name, isAwaited: true, place: '', waitedMs: 0 }, localContext())).isBusy
+      ) {
         return;
       }
       await this.terminal.sleep(TURN.lookMs);

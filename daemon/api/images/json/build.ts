@@ -1,8 +1,9 @@
 // Reads the query and headers of POST /build, and writes the lines of its answer.
 import type { IncomingHttpHeaders } from 'node:http';
+import type { BuildSourcesJson } from '../../../../shared/api/build_sources.ts';
 import { SkeinError } from '../../../../shared/errors.ts';
 import { parseName } from '../../../../shared/image_reference.ts';
-import type { BuildEvent, BuildRequest } from '../../../../worker/build/api.ts';
+import type { BuildEvent, BuildRequest, Sources } from '../../../../worker/build/api.ts';
 import type { RegistryAuth } from '../../../../worker/image/api.ts';
 import { localPlatform } from '../../../../worker/image/platform.ts';
 import { registryOfAddress } from '../../../../worker/image/registry/hosts.ts';
@@ -57,12 +58,18 @@ export function writeBuildEvent(
     case 'running':
       return query.boolean('running') ? { aux: { Running: event.steps } } : undefined;
     case 'built':
-      return { aux: { ID: event.imageId } };
+      return {
+        aux: { ID: event.imageId, ...(query.boolean('sources') && { Sources: writeSources(event.sources) }) },
+      };
     case 'agent':
       return { aux: { Agent: event.agent, Ticket: event.ticket } };
     default:
       return undefined;
   }
+}
+
+function writeSources({ digest, images }: Sources): BuildSourcesJson {
+  return { Digest: digest, Images: images.map(({ id, isPulled }) => ({ ID: id, Pulled: isPulled })) };
 }
 
 /** Clients send empty lists for flags that were not given. */
