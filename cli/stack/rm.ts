@@ -49,10 +49,12 @@ export const command = defineCommand({
   examples: [
     ['stack rm shop', 'remove it and keep its data for the next deploy'],
     ['stack rm --volumes shop', 'also delete its named volumes on all nodes, after a question'],
+    ['stack rm --volumes --project-data preview', 'also delete what its services keep in paths such as ./data'],
   ],
   flags: {
     ...PROJECT_FLAGS,
     detach: toggle('Do not wait for the tasks to end', 'd'),
+    'project-data': toggle('With --volumes, also delete the volumes of paths such as ./data'),
     volumes: toggle('Also delete the volumes of the stack, with their data', 'v'),
     yes: toggle('Do not ask before volumes are deleted', 'y'),
   },
@@ -61,11 +63,14 @@ export const command = defineCommand({
     if (flags.volumes && flags.detach) {
       throw new UsageError('--volumes waits for the tasks to end: leave out --detach');
     }
+    if (flags['project-data'] && !flags.volumes) {
+      throw new UsageError('--project-data deletes volumes: add --volumes');
+    }
     const stacks = [await stackName(context, flags, args[0], 'refuse'), ...args.slice(1)];
     // All questions come first, so that a no changes nothing.
     const volumes = new Map<string, readonly Volume[]>();
     for (const stack of flags.volumes ? stacks : []) {
-      volumes.set(stack, await volumesOf(context, stack));
+      volumes.set(stack, await volumesOf(context, stack, flags['project-data']));
     }
     const list = [...volumes.values()]
       .flat()
@@ -99,7 +104,7 @@ async function remove(
     await noteExternalVolumes(context, stack, services);
     const objects = await otherObjects(context, stack, releases);
     for (const { Name, NodeID, Hostname } of volumes ?? []) {
-      const query = new URLSearchParams({ node: NodeID, stack, name: Name });
+      const query = new URLSearchParams({ node: NodeID, stack, name: Name, paths: '1' });
       objects.set(`/skein/volumes/of-stack?${query}`, `volume ${Name} on ${Hostname}`);
     }
     if (services.length + objects.size + releases.length === 0) {
@@ -182,7 +187,7 @@ async function noteExternalVolumes(
     list?.Copies.filter(({ Name, NodeState }) => names.has(Name) && NodeState !== 'down') ?? [],
     ({ Name, NodeID }) =>
       api
-        .post('/skein/volumes/of-stack', { query: { node: NodeID, stack, name: Name } })
+        .post('/skein/volumes/of-stack', { query: { node: NodeID, stack, name: Name, paths: true } })
         .catch(accepting(404, 501, 503)),
   );
 }
@@ -233,14 +238,17 @@ async function networksOf(
   return found;
 }
 
-/** Those that a task of the stack has created, without bound paths, external ones, and those that another service names. */
-async function volumesOf({ api, stderr }: Context, stack: string): Promise<readonly Volume[]> {
+/**
+ * Those that a task of the stack has created, without external ones and those that another service names.
+ * @param withPaths also the volumes that stand for paths of the project. A folder of a host is never among them
+ */
+async function volumesOf({ api, stderr }: Context, stack: string, withPaths: boolean): Promise<readonly Volume[]> {
   const services = await api.get<readonly Service[]>('/services');
   const isOwn = ({ Spec }: Service) => Spec.Labels?.[STACK_LABEL] === stack;
   const own = services.filter(isOwn).flatMap(({ Spec }) => dataMounts(Spec));
   const others = services.filter((one) => !isOwn(one)).flatMap(({ Spec }) => dataMounts(Spec));
   const isSpared = (mount: Mount) =>
-    !(STACK_LABEL in volumeLabels(mount)) || PROJECT_PATH_LABEL in volumeLabels(mount);
+    !(STACK_LABEL in volumeLabels(mount)) || (!withPaths && PROJECT_PATH_LABEL in volumeLabels(mount));
   const spared = new Set([...others, ...own.filter(isSpared)].map(({ Source }) => Source));
   const named = new Set(own.map(({ Source }) => ofFirstSlot(Source)));
   const found: Volume[] = [];
@@ -252,7 +260,7 @@ async function volumesOf({ api, stderr }: Context, stack: string): Promise<reado
       return;
     }
     const { Names, Spared } = await api.get<VolumesOfStack>('/skein/volumes/of-stack', {
-      query: { node: ID, stack },
+      query: { node: ID, stack, paths: withPaths },
     });
     // A node of 1.1.0 cannot tell which ones to spare, so only a spec can.
     const unknown = Spared === undefined ? Names.filter((name) => !named.has(name)) : [];

@@ -108,7 +108,8 @@ function containerNameRivalry({ view, scope, before, after }: Change): readonly 
       spec.name === name.split('.')[0] ||
       providerOf(spec.task.container.labels)?.name === name,
   );
-  return isTaken ? [aliasReach(name)] : [];
+  const text = `has the container_name ${name}, which another stack has too (better leave that key out)`;
+  return isTaken ? [{ ...aliasReach(name), text }] : [];
 }
 
 /** The names of a service in one network, in lower case. A hostname may have placeholders. */

@@ -55,7 +55,7 @@ it('gives each branch a stack and a host name of its own, whatever the branch is
   });
   expect(new Set(stacks).size).toBe(stacks.length);
   expect(readdirSync(folder)).not.toContain('run');
-  expect(script('down', 'fix/a').stdout).toContain(`stack rm --yes --volumes ${stacks[0]} |`);
+  expect(script('down', 'fix/a').stdout).toContain(`stack rm --yes --volumes --project-data ${stacks[0]} |`);
 });
 
 it.each([

@@ -89,10 +89,11 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
     return reply.code(204).send();
   });
 
-  /** `Spared`: those that stand for a bound path, and those that the stack has since called external. */
+  /** `Spared`: those that the stack has since called external, and without `?paths=1` those of its project's paths. */
   async function namesOfStack(query: Query): Promise<Record<'Names' | 'Spared', readonly string[]>> {
     const all = (await volumes.list()).filter(({ labels }) => labels[STACK_LABEL] === query.string('stack'));
-    const spared = all.filter(({ labels }) => PROJECT_PATH_LABEL in labels || EXTERNAL_LABEL in labels);
+    const sparesPaths = !query.boolean('paths');
+    const spared = all.filter(({ labels }) => (sparesPaths && PROJECT_PATH_LABEL in labels) || EXTERNAL_LABEL in labels);
     return {
       Names: all.filter((volume) => !spared.includes(volume)).map(({ name }) => name),
       Spared: spared.map(({ name }) => name),

@@ -82,5 +82,5 @@ skein context create "$SKEIN_CONTEXT" $DEPLOY_MANAGERS >/dev/null
 if [ "$action" = up ]; then
   skein stack deploy --yes --prune --keep-data --skip-older --rollback-on-failure "$stack"
 else
-  skein --context "$SKEIN_CONTEXT" stack rm --yes --volumes "$stack"
+  skein --context "$SKEIN_CONTEXT" stack rm --yes --volumes --project-data "$stack"
 fi
