@@ -81,6 +81,15 @@ describe('a loaded project', () => {
       expect.stringMatching(`^compose.yaml:4: .*${warning}`),
     ]);
   });
+
+  it('folds repeated warnings, and names every variable that is not set', async () => {
+    const names = Array.from({ length: 12 }, (_, at) => `OPTION_${at}`);
+    const lines = names.map((name) => `  ${name}: \${${name}}\${OPTION_0}pa$word`);
+    expect((await load(web('environment:', ...lines))).warnings).toEqual([
+      expect.stringMatching(`^compose.yaml:5: .* 12 variables are not set.*: ${names.join(', ')}\\.`),
+      expect.stringMatching(/^compose.yaml:5: .* after the \$ .*\(also at compose.yaml:6, .*:13 and 3 more\)$/),
+    ]);
+  });
 });
 
 describe('stack config', () => {

@@ -10,13 +10,20 @@ const TEXT_MAX_BYTES = 64 * 1024 * 1024;
 const DEPTH_MAX = 100;
 /** Nobody reads more. */
 const WARNINGS_MAX = 200;
+/** Further places that one warning names. */
+const LINES_MAX = 8;
 
+export const ESCAPE_HINT = 'Write $$ for a dollar sign';
 const CAUSES = 'Look for aliases, variables or includes that repeat each other';
 
 export class Tally {
   private values = 0;
   private characters = 0;
-  private readonly warned = new Map<string, string>();
+  /** By the message. */
+  private readonly warned = new Map<string, { readonly first: Place; readonly lines: Set<string> }>();
+  private isCut = false;
+  private readonly unset = new Set<string>();
+  private firstUnset: Place | undefined;
 
   count(place: Place, values: number, characters = 0): void {
     this.values += values;
@@ -31,19 +38,50 @@ export class Tally {
     }
   }
 
-  /** Warns once for a line, however many aliases repeat it. */
+  /** The same message stands once, at its first place. */
   warn(place: Place, message: string): void {
-    const subject = `${place.file}:${place.line}:${message}`;
-    if (this.warned.size >= WARNINGS_MAX) {
-      this.warned.set('', `only the first ${WARNINGS_MAX} warnings are shown`);
-    } else if (!this.warned.has(subject)) {
-      this.warned.set(subject, atPlace(place, message));
+    const known = this.warned.get(message);
+    if (known !== undefined) {
+      known.lines.add(lineOf(place));
+    } else if (this.warned.size < WARNINGS_MAX) {
+      this.warned.set(message, { first: place, lines: new Set([lineOf(place)]) });
+    } else {
+      this.isCut = true;
     }
   }
 
-  get warnings(): readonly string[] {
-    return [...this.warned.values()];
+  /** All variables that are not set share one warning. */
+  noteUnset(place: Place, name: string): void {
+    this.firstUnset ??= place;
+    this.unset.add(name);
   }
+
+  get warnings(): readonly string[] {
+    return [
+      ...(this.firstUnset === undefined ? [] : [atPlace(this.firstUnset, unsetText([...this.unset]))]),
+      ...[...this.warned].map(([message, { first, lines }]) => {
+        const others = [...lines].slice(1);
+        return atPlace(first, others.length === 0 ? message : `${message} (also at ${listed(others, LINES_MAX)})`);
+      }),
+      ...(this.isCut ? [`only the first ${WARNINGS_MAX} warnings are shown`] : []),
+    ];
+  }
+}
+
+function lineOf({ file, line }: Place): string {
+  return `${file}:${line}`;
+}
+
+/** It names them all, because a forgotten password may be among many optional settings. */
+function unsetText(names: readonly string[]): string {
+  return names.length === 1
+    ? `the variable ${names[0]} is not set, so it is empty. ${ESCAPE_HINT}`
+    : `${names.length} variables are not set, here and further on, so they are empty: ${listed(names, WARNINGS_MAX)}. ${ESCAPE_HINT}`;
+}
+
+function listed(items: readonly string[], most: number): string {
+  const rest = items.length > most ? ` and ${items.length - most} more` : '';
+  return items.slice(0, most).join(', ') + rest;
 }
 
 export function checkDepth(place: Place, depth: number): void {

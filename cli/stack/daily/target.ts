@@ -152,6 +152,11 @@ export async function findTarget(
   const deployed = await stackServices(context.api, project.name);
   if (serviceAmong(deployed, project.name, word) !== undefined || project.keys.includes(word)) {
     followProject(context, (await open())?.context());
+    if (isStack) {
+      context.stderr.write(
+        `Note: ${word} names a stack too, but here it means only the service ${word} of stack ${project.name}. For the stack, write --stack ${word} in its place\n`,
+      );
+    }
     return { stack: await checkedName(context, project, care), words: args };
   }
   if (!isStack && word !== project.name) {

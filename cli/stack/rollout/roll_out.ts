@@ -15,6 +15,7 @@ import { originWarnings } from '../origin.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
 import { withFileChanges } from '../plan/file_changes.ts';
+import { foldedWarnings } from '../plan/folded.ts';
 import { changesNothing, makePlan, type Plan, type PlanOptions } from '../plan/plan.ts';
 import { checkRights } from '../plan/rights.ts';
 import { dataLines, leftDataLines, planJson, planLines, remarkLines } from '../plan/text.ts';
@@ -204,7 +205,8 @@ async function present(context: Context, plan: Plan, flags: RolloutFlags, place:
     print(stdout, [...clusterLines(cluster), ...planLines(plan, widthOf(stdout))]);
     print(stdout, traefikLines(plan.stack, advice, widthOf(stdout)));
   }
-  print(stderr, remarkLines(plan, widthOf(stderr)));
+  const warnings = foldedWarnings(plan.warnings, new Set(plan.steps.map(({ spec }) => spec.Name)));
+  print(stderr, remarkLines({ ...plan, warnings }, widthOf(stderr)));
   if (plan.problems.length > 0) {
     throw new CliError('Nothing was changed.');
   }

@@ -129,9 +129,12 @@ export class Mounts {
       return { Type: 'tmpfs', TmpfsOptions: { SizeBytes: Number(tmpfs?.size ?? 0), Mode: tmpfs?.mode ?? 0 } };
     }
     const { loaded, constraints } = subject.sources;
+    const { mode, placement } = subject.service.deploy ?? {};
+    // Its author has thought about nodes.
+    const isPlaced = constraints.length > 0 || Boolean(placement?.constraints?.length) || mode?.startsWith('global');
     if (type !== 'bind') {
       subject.refuse(path, `mounts of type ${type} are not supported`);
-    } else if (source.endsWith('/docker.sock') && constraints.length === 0 && !subject.service.deploy) {
+    } else if (source.endsWith('/docker.sock') && !isPlaced) {
       subject.warn(
         path,
         'this socket lists the containers of one node. `--constraint node.hostname==NAME` keeps the stack on one',

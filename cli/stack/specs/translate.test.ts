@@ -241,3 +241,14 @@ describe('the network of another service', () => {
     );
   });
 });
+
+it.each([
+  [undefined, true],
+  [{ resources: { limits: { memory: '64m' } } }, true],
+  [{ replicas: 2, labels: { a: 'b' } }, true],
+  [{ mode: 'global' }, false],
+  [{ placement: { constraints: ['node.role==manager'] } }, false],
+])("with deploy %j, the warning about Docker's socket is %s", async (deploy, isGiven) => {
+  const { warnings } = await wantedOf({ a: { deploy, volumes: ['/var/run/docker.sock:/docker.sock'] } });
+  expect(warnings.join().includes('containers of one node')).toBe(isGiven);
+});

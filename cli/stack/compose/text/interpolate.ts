@@ -1,6 +1,6 @@
 // Replaces variables in a text: `$NAME`, a name in braces with or without an operator, and `$$` for a dollar sign.
 import { ComposeError, type Place } from '../errors.ts';
-import { checkDepth, type Tally } from '../tally.ts';
+import { checkDepth, ESCAPE_HINT, type Tally } from '../tally.ts';
 
 export type Variables = (name: string) => string | undefined;
 
@@ -8,8 +8,6 @@ interface Surroundings {
   readonly variables: Variables;
   readonly tally: Tally;
 }
-
-const ESCAPE_HINT = 'Write $$ for a dollar sign';
 
 export function interpolate(text: string, place: Place, around: Surroundings, depth = 0): string {
   checkDepth(place, depth);
@@ -26,7 +24,7 @@ export function interpolate(text: string, place: Place, around: Surroundings, de
     } else if (word !== '$') {
       // What follows a `$` in a password looks like a name too. So only usual names are shown.
       const isUsual = /^[A-Z][A-Z_]+$/.test(word) && !/\w/.test(text.charAt(match.index - 1));
-      value = around.variables(word) ?? unset(isUsual ? word : 'after the $', place, around);
+      value = around.variables(word) ?? unset(isUsual ? word : undefined, place, around);
     }
     around.tally.count(place, 0, value.length);
     result += text.slice(done, match.index) + value;
@@ -72,7 +70,12 @@ function braced(body: string, place: Place, around: Surroundings, depth: number)
   return value ?? unset(name, place, around);
 }
 
-function unset(name: string, place: Place, { tally }: Surroundings): string {
-  tally.warn(place, `the variable ${name} is not set, so it is empty. ${ESCAPE_HINT}`);
+/** @param name undefined if it must not be shown */
+function unset(name: string | undefined, place: Place, { tally }: Surroundings): string {
+  if (name === undefined) {
+    tally.warn(place, `the variable after the $ is not set, so it is empty. ${ESCAPE_HINT}`);
+  } else {
+    tally.noteUnset(place, name);
+  }
   return '';
 }
