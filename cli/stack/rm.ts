@@ -49,7 +49,10 @@ export const command = defineCommand({
   examples: [
     ['stack rm shop', 'remove it and keep its data for the next deploy'],
     ['stack rm --volumes shop', 'also delete its named volumes on all nodes, after a question'],
-    ['stack rm --volumes --project-data preview', 'also delete what its services keep in paths such as ./data'],
+    [
+      'stack rm --volumes --project-data preview',
+      'also delete what its services keep in paths such as ./data',
+    ],
   ],
   flags: {
     ...PROJECT_FLAGS,
@@ -242,7 +245,11 @@ async function networksOf(
  * Those that a task of the stack has created, without external ones and those that another service names.
  * @param withPaths also the volumes that stand for paths of the project. A folder of a host is never among them
  */
-async function volumesOf({ api, stderr }: Context, stack: string, withPaths: boolean): Promise<readonly Volume[]> {
+async function volumesOf(
+  { api, stderr }: Context,
+  stack: string,
+  withPaths: boolean,
+): Promise<readonly Volume[]> {
   const services = await api.get<readonly Service[]>('/services');
   const isOwn = ({ Spec }: Service) => Spec.Labels?.[STACK_LABEL] === stack;
   const own = services.filter(isOwn).flatMap(({ Spec }) => dataMounts(Spec));

@@ -4,7 +4,7 @@ import { type Dependency, dependenciesOf, isMet, STACK_LABEL } from '../../share
 import { isDirty } from '../../shared/model/dirty_task.ts';
 import { isSameVersion } from '../../shared/model/rollout.ts';
 import type { Service, ServiceSpec, TaskSpec } from '../../shared/model/service.ts';
-import type { Task } from '../../shared/model/task.ts';
+import { CONTAINER_LOST, type Task } from '../../shared/model/task.ts';
 import { taskSpecOf } from '../../shared/model/task_spec.ts';
 import { wantsToRun } from '../data/homes/one_server.ts';
 import { hasStarted } from '../data/homes/records.ts';
@@ -15,6 +15,12 @@ import { isOnDownNode } from '../store/lost_task.ts';
 const DEPLOY_QUIET_MS = 3_000;
 /** A stack that keeps changing holds no service longer than this. */
 const DEPLOY_WAIT_LIMIT_MS = 30_000;
+/** After a reboot, a dependency that does not come back holds no service longer than this. */
+const REBOOT_WAIT_LIMIT_MS = 3 * 60_000;
+/** A node that has connected reports the containers that it has lost within this time. */
+const REPORT_MS = 5_000;
+/** No change in the store tells that this time has passed. */
+const LOOK_AGAIN_MS = 1_000;
 /** The image as the stack file names it. */
 const IMAGE_LABEL = 'com.docker.stack.image';
 
@@ -35,13 +41,15 @@ export function taskWait(view: ReadView, task: Task, now: number): OrderWait | u
   }
   const started = startedSpecs(view, service, task.jobIteration);
   if (task.specVersion === service.hold?.specVersion || includesCode(started, taskSpecOf(task))) {
-    return restartWait(view, service.hold?.spec ?? service.spec, followsStop(view, task));
+    const spec = service.hold?.spec ?? service.spec;
+    return restartWait(view, spec, followsStop(view, task)) ?? rebootWait(view, spec, task, now);
   }
   const isFirst = started.length === 0 && dependencies.some(({ condition }) => condition === 'completed');
   return (
     unmetDependency(service.spec, view) ??
     (followsStop(view, task) ? firstUnmet(view, behindJobs(view, dependencies), () => true) : undefined) ??
-    (isFirst ? deployWait(view, service, task.meta.createdAt, now) : undefined)
+    (isFirst ? deployWait(view, service, task.meta.createdAt, now) : undefined) ??
+    rebootWait(view, service.spec, task, now)
   );
 }
 
@@ -86,10 +94,15 @@ export function returnedDependency(spec: ServiceSpec, view: ReadView, since: num
 }
 
 /** True for the first task of its replica since the service was stopped. */
-function followsStop(view: ReadView, { id, serviceId, slot, nodeId }: Task): boolean {
+function followsStop(view: ReadView, task: Task): boolean {
+  return predecessorsOf(view, task).some(isStoppedByUser);
+}
+
+/** The newest other task of its replica. Several may be of the same moment. */
+function predecessorsOf(view: ReadView, { id, serviceId, slot, nodeId }: Task): readonly Task[] {
   const earlier = view.tasksBySlot(serviceId, slot || nodeId).filter((other) => other.id !== id);
   const newestAt = Math.max(...earlier.map(({ meta }) => meta.createdAt));
-  return earlier.some((other) => other.meta.createdAt === newestAt && isStoppedByUser(other));
+  return earlier.filter((other) => other.meta.createdAt === newestAt);
 }
 
 /** Code that has run has had its migration. Compose keeps the order at a start, but not after a crash. */
@@ -97,6 +110,50 @@ function restartWait(view: ReadView, spec: ServiceSpec, isStart: boolean): Order
   const dependencies = followsCompose(spec) && !isStart ? [] : (dependenciesOf(spec) ?? []);
   const lasting = dependencies.filter((one) => isLasting(view, one));
   return firstUnmet(view, isStart ? [...lasting, ...behindJobs(view, dependencies)] : lasting, () => true);
+}
+
+/**
+ * A reboot is no crash: the stack starts in its order. The hosts return one by one, so a dependency's task may still be
+ * on record as running. It counts only once its node has had the time to report.
+ */
+function rebootWait(view: ReadView, spec: ServiceSpec, task: Task, now: number): OrderWait | undefined {
+  const before = followsCompose(spec) ? predecessorsOf(view, task) : [];
+  if (before.length === 0 || before.some(hasCrashed)) {
+    return undefined;
+  }
+  const ownLossAt = lastLossAt(before);
+  const dependencies = dependenciesOf(spec) ?? [];
+  for (const one of [
+    ...dependencies.filter((each) => isLasting(view, each)),
+    ...behindJobs(view, dependencies),
+  ]) {
+    const tasks = view.tasksByService(serviceOf(view, one)?.id ?? '');
+    const wanted = tasks.filter(({ desiredState }) => desiredState === 'running' || desiredState === 'ready');
+    // The task replaces one of a dead host. It does not wait for a dependency that died with it.
+    const isComing = wanted.some((other) => !isOnDownNode(view, other));
+    const lossAt = Math.max(ownLossAt, isComing ? lastLossAt(tasks) : -Infinity);
+    const limit = lossAt + REBOOT_WAIT_LIMIT_MS;
+    const isConfirmed = (_service: Service, { nodeId }: Task) => {
+      const node = view.get('node', nodeId);
+      return node?.status.state === 'ready' && now >= Math.max(node.meta.updatedAt, lossAt) + REPORT_MS;
+    };
+    const wait = wanted.length > 0 && now < limit ? firstUnmet(view, [one], isConfirmed) : undefined;
+    if (wait !== undefined) {
+      return { names: wait.names, reason: wait.reason, untilMs: Math.min(limit, now + LOOK_AGAIN_MS) };
+    }
+  }
+  return undefined;
+}
+
+function hasCrashed({ status }: Task): boolean {
+  return (status.state === 'failed' || status.state === 'complete') && status.errorCode !== CONTAINER_LOST;
+}
+
+/** When the leader last heard that a reboot had ended one of these tasks. */
+function lastLossAt(tasks: readonly Task[]): number {
+  return tasks
+    .filter(({ status }) => status.errorCode === CONTAINER_LOST)
+    .reduce((latest, { meta }) => Math.max(latest, meta.updatedAt), -Infinity);
 }
 
 function isLasting(view: ReadView, dependency: Dependency): boolean {

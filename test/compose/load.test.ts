@@ -87,7 +87,9 @@ describe('a loaded project', () => {
     const lines = names.map((name) => `  ${name}: \${${name}}\${OPTION_0}pa$word`);
     expect((await load(web('environment:', ...lines))).warnings).toEqual([
       expect.stringMatching(`^compose.yaml:5: .* 12 variables are not set.*: ${names.join(', ')}\\.`),
-      expect.stringMatching(/^compose.yaml:5: .* after the \$ .*\(also at compose.yaml:6, .*:13 and 3 more\)$/),
+      expect.stringMatching(
+        /^compose.yaml:5: .* after the \$ .*\(also at compose.yaml:6, .*:13 and 3 more\)$/,
+      ),
     ]);
   });
 });

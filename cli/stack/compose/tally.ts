@@ -61,7 +61,10 @@ export class Tally {
       ...(this.firstUnset === undefined ? [] : [atPlace(this.firstUnset, unsetText([...this.unset]))]),
       ...[...this.warned].map(([message, { first, lines }]) => {
         const others = [...lines].slice(1);
-        return atPlace(first, others.length === 0 ? message : `${message} (also at ${listed(others, LINES_MAX)})`);
+        return atPlace(
+          first,
+          others.length === 0 ? message : `${message} (also at ${listed(others, LINES_MAX)})`,
+        );
       }),
       ...(this.isCut ? [`only the first ${WARNINGS_MAX} warnings are shown`] : []),
     ];

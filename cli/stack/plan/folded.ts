@@ -6,7 +6,10 @@ const MAX_APART = 3;
 const WORD = /[\w-]+/g;
 
 /** @param services their full names */
-export function foldedWarnings(warnings: readonly string[], services: ReadonlySet<string>): readonly string[] {
+export function foldedWarnings(
+  warnings: readonly string[],
+  services: ReadonlySet<string>,
+): readonly string[] {
   const namedIn = (text: string) => [...new Set(text.match(WORD))].filter((word) => services.has(word));
   const alike = groupBy(new Set(warnings), (text) => {
     const [name] = namedIn(text);

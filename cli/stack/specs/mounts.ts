@@ -131,7 +131,8 @@ export class Mounts {
     const { loaded, constraints } = subject.sources;
     const { mode, placement } = subject.service.deploy ?? {};
     // Its author has thought about nodes.
-    const isPlaced = constraints.length > 0 || Boolean(placement?.constraints?.length) || mode?.startsWith('global');
+    const isPlaced =
+      constraints.length > 0 || Boolean(placement?.constraints?.length) || mode?.startsWith('global');
     if (type !== 'bind') {
       subject.refuse(path, `mounts of type ${type} are not supported`);
     } else if (source.endsWith('/docker.sock') && !isPlaced) {

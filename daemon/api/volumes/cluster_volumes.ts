@@ -93,7 +93,9 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
   async function namesOfStack(query: Query): Promise<Record<'Names' | 'Spared', readonly string[]>> {
     const all = (await volumes.list()).filter(({ labels }) => labels[STACK_LABEL] === query.string('stack'));
     const sparesPaths = !query.boolean('paths');
-    const spared = all.filter(({ labels }) => (sparesPaths && PROJECT_PATH_LABEL in labels) || EXTERNAL_LABEL in labels);
+    const spared = all.filter(
+      ({ labels }) => (sparesPaths && PROJECT_PATH_LABEL in labels) || EXTERNAL_LABEL in labels,
+    );
     return {
       Names: all.filter((volume) => !spared.includes(volume)).map(({ name }) => name),
       Spared: spared.map(({ name }) => name),
