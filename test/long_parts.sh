@@ -22,7 +22,7 @@ long_part() {
     networks) on_daemons test/cluster/{encrypted,host_loss,host_shapes,names_under_load,network_chaos,propagation}.test.ts ;;
     load) on_daemons test/cluster/{container_chaos,figures,no_drop}.test.ts ;;
     domains) on_daemons test/cluster/{alerts,certificates,dns_challenge,domains,roles}.test.ts ;;
-    data) on_daemons test/cluster/{backup_disaster,backup_leader,backup_volumes,database,stack,stack_daily,volume_move}.test.ts ;;
+    data) on_daemons test/cluster/{backup_disaster,backup_leader,backup_volumes,database,stack,stack_daily,stack_pushes,volume_move}.test.ts ;;
     upgrades) on_daemons test/cluster/upgrade/ ;;
     compat) on_daemons test/compat/ ;;
     install) on_daemons test/install/ ;;

@@ -5,8 +5,8 @@ const FIRST = { node: 'h1', files: 'a', local: 'sha256:1', pulled: 'sha256:2' };
 const recipe = (changes: Partial<typeof FIRST>, siblings = new Map<string, Recipe>()) => {
   const { node, files, local, pulled } = { ...FIRST, ...changes };
   const Images = [
-    { ID: local, Pulled: false },
-    { ID: pulled, Pulled: true },
+    { ID: local, Digest: local, Pulled: false },
+    { ID: pulled, Digest: pulled, Pulled: true },
   ];
   return recipeOf({ Digest: files, Images }, node, siblings);
 };

@@ -20,13 +20,13 @@ export function recipeOf(
 ): Recipe {
   const own = [Digest];
   const pulled: string[] = [];
-  for (const { ID, Pulled } of Images) {
-    const sibling = siblings.get(ID);
+  for (const image of Images) {
+    const sibling = siblings.get(image.ID);
     if (sibling !== undefined) {
       own.push(sibling.own);
       pulled.push(sibling.pulled);
     } else {
-      (Pulled ? pulled : own).push(ID);
+      (image.Pulled ? pulled : own).push(image.Digest);
     }
   }
   return { own: digestOf(own), pulled: digestOf(pulled), nodeId };

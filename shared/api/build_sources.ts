@@ -5,5 +5,10 @@ export interface BuildSourcesJson {
   /** Of the Dockerfile, the build's arguments, labels and target, and the files that its steps have read. */
   readonly Digest: string;
   /** Those of FROM and `--from`, in the order of their names. */
-  readonly Images: readonly { readonly ID: string; readonly Pulled: boolean }[];
+  readonly Images: readonly {
+    readonly ID: string;
+    /** Of its files and settings. Two imports of one archive differ only in their ids. */
+    readonly Digest: string;
+    readonly Pulled: boolean;
+  }[];
 }

@@ -118,7 +118,7 @@ export type StepEvent = { readonly step: number } & (
 /** What a build has read. `BuildSourcesJson` explains the fields. */
 export interface Sources {
   readonly digest: string;
-  readonly images: readonly { readonly id: string; readonly isPulled: boolean }[];
+  readonly images: readonly { readonly id: string; readonly digest: string; readonly isPulled: boolean }[];
 }
 
 export type BuildEvent =

@@ -18,12 +18,18 @@ export class BuildSources {
 
   summary(): Sources {
     return {
-      digest: createHash('sha256')
-        .update([...this.facts].sort().join('\n'))
-        .digest('hex'),
+      digest: digestOf([...this.facts].sort()),
       images: [...this.images]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([, { id, repoDigests }]) => ({ id, isPulled: repoDigests.length > 0 })),
+        .map(([, { id, diffIds, config, repoDigests }]) => ({
+          id,
+          digest: digestOf([diffIds, config]),
+          isPulled: repoDigests.length > 0,
+        })),
     };
   }
+}
+
+function digestOf(parts: readonly unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 }

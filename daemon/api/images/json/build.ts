@@ -69,7 +69,10 @@ export function writeBuildEvent(
 }
 
 function writeSources({ digest, images }: Sources): BuildSourcesJson {
-  return { Digest: digest, Images: images.map(({ id, isPulled }) => ({ ID: id, Pulled: isPulled })) };
+  return {
+    Digest: digest,
+    Images: images.map((image) => ({ ID: image.id, Digest: image.digest, Pulled: image.isPulled })),
+  };
 }
 
 /** Clients send empty lists for flags that were not given. */
