@@ -30,6 +30,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true, force: true }));
 
 const write = async (text: string) => writeFile(join(await folders.use('rows'), 'table'), text);
+const giveUpInTurn = () => volumes.rewrite('rows', () => folders.giveUp('rows').then(() => undefined));
 const makePlain = () => volumes.create({ name: 'rows', driver: '', labels: {}, options: {} });
 
 async function setAside(): Promise<readonly string[]> {
@@ -47,7 +48,7 @@ it('sets a folder aside whose volume the node does not know', async () => {
 it('sets a folder aside whose name a plain volume with other files has', async () => {
   await write('orders');
   await makePlain();
-  await folders.giveUp('rows');
+  await giveUpInTurn();
   expect(await setAside()).toEqual(['orders']);
   expect(folders.names).toEqual([]);
 });
@@ -56,7 +57,7 @@ it('deletes a folder whose files a plain volume has taken', async () => {
   await write('orders');
   await makePlain();
   await folders.markSpare('rows');
-  await folders.giveUp('rows');
+  await giveUpInTurn();
   expect(await setAside()).toEqual([]);
   expect(folders.names).toEqual([]);
 });

@@ -104,7 +104,9 @@ export class DiskFolders {
     if (!this.has(name)) {
       return;
     }
-    const hasPlainCopy = this.isSpare(name) && (await this.dependencies.volumes.find(name)) !== undefined;
+    // The caller may have the volume's turn, for which `find` would wait.
+    const isKnown = (await this.dependencies.volumes.list()).some((volume) => volume.name === name);
+    const hasPlainCopy = isKnown && this.isSpare(name);
     if (!hasPlainCopy && (await hasEntries(join(this.top, name, DATA)))) {
       await this.setAside(name, signal);
     }
