@@ -26,6 +26,7 @@ const project = (command: string) => ({
         volumes: ['./site:/www:ro'],
         labels: { 'skein.domain': '$DOMAIN:80' },
       },
+      db: { ...BOX, profiles: ['data'], volumes: ['./data:/data'] },
     },
   }),
 });
@@ -109,11 +110,14 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
   it('a job deploys the main branch and another one, each with its build, files and domain', async () => {
     const [main, branch] = await Promise.all([
       job('up main', 'live', { DEPLOY_PACKAGE: laptop.archive }),
-      job(`up 'Fix/$(id)'`, 'preview'),
+      job(`up 'Fix/$(id)'`, 'preview', { COMPOSE_PROFILES: 'data' }),
     ]);
     expect(main).toEqual(succeeded(/Cluster: prod \(ssh:\/\/skein@[\d.]+\)\nPlan for stack shop:/));
     expect(branch).toEqual(succeeded(/https:\/\/fix-id-\w{16}\.preview\.test/));
     expect(await said('cd shop; skein stack exec web cat /www/index.html /built')).toMatch(/^shippedFROM/);
+    expect(await job('up main', 'live', { DEPLOY_MANAGERS: sshAddressOf('h3') })).toEqual(
+      succeeded(/nothing to change/),
+    );
   });
 
   it('cp, top and the web page work', async () => {
@@ -132,7 +136,7 @@ describe.skipIf(!hasSshd)('a laptop and a CI job', () => {
     await laptop.write(project('false'));
     const [failed, removed] = await Promise.all([job('up main', 'live'), job(`down 'Fix/$(id)'`, 'preview')]);
     expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('run as before') });
-    expect(removed).toEqual(succeeded(/Removing service shop-fix-id-/));
+    expect(removed).toEqual(succeeded(/Removing service shop-fix-id-.*Removing volume shop-fix-id-/s));
     expect(await root('stack ls --format {{.Name}}')).toBe('shop\n');
   });
 
