@@ -39,6 +39,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
     ],
     ['These versions together', 'manager/control', 'MAX_HISTORY_LENGTH', 'bytes', 'The oldest is forgotten.'],
     ['Services in --depends-on', 'shared/model', 'MAX_DEPENDENCIES', 'count', REFUSED],
+    ['Commands that wait to deploy one stack', 'manager/stacks', 'MAX_PLACES', 'count', REFUSED],
     ['Devices of a service', 'shared/container', 'MAX_DEVICES', 'count', REFUSED],
     ['Sysctls of an endpoint', 'shared/container', 'MAX_SYSCTLS', 'count', REFUSED],
     ['Completions of a job', 'manager/control', 'MAX_COMPLETIONS', 'count', REFUSED],
