@@ -93,7 +93,12 @@ export class LocalVolumes {
     this.directory = join(options.root, 'volumes');
     this.records = new VolumeRecords({ directory: this.directory });
     this.sized = new SizedRecords({ records: this.records }, { directory: this.directory });
-    this.contents = new VolumeContents({ clock, log, inspect: (name) => this.inspect(name) });
+    this.contents = new VolumeContents({
+      clock,
+      log,
+      inspect: (name) => this.inspect(name),
+      mirrors: () => this.mirrors,
+    });
     this.replacements = new Replacements(
       {
         records: this.records,

@@ -14,11 +14,13 @@ import type { VolumeUsers } from './volume_users.ts';
 /** The parts of the name of a volume that is set aside. Together they fit the 255 characters of a name. */
 const ASIDE = { nameLength: 235, idLength: 8 };
 
-/** Both run in the volume's turn, and only for a volume that no container uses. */
+/** The first two run in the volume's turn, and only for a volume that no container uses. */
 export interface MirrorHooks {
   beforeRemoval(volume: LocalVolume): Promise<void>;
   /** @returns the record of a plain volume with the same files */
   copyOut(volume: LocalVolume): Promise<VolumeDefinition>;
+  /** The folder on the mirrored disk that is bound onto the volume's mountpoint. */
+  sourceOf(volume: LocalVolume): Promise<string>;
 }
 
 export interface ReplacementsDependencies {

@@ -5,6 +5,7 @@ import type { Logger } from '../../shared/log.ts';
 import type { LocalVolume } from './api.ts';
 import { fill } from './fill.ts';
 import { withPinnedPlace } from './pinned_place.ts';
+import type { MirrorHooks } from './replacements.ts';
 import { receive, type Shipment } from './shipped/receive.ts';
 
 const PATHS_IN_LOG = 20;
@@ -13,6 +14,7 @@ export interface VolumeContentsDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly inspect: (name: string) => Promise<LocalVolume>;
+  readonly mirrors: () => MirrorHooks | undefined;
 }
 
 export class VolumeContents {
@@ -44,9 +46,11 @@ export class VolumeContents {
   }
 
   /** Gives the volume the files that a stack ships. */
-  async receive({ name, mountpoint }: LocalVolume, shipment: Shipment, signal: AbortSignal): Promise<void> {
+  async receive(volume: LocalVolume, shipment: Shipment, signal: AbortSignal): Promise<void> {
+    const { name, mountpoint, mirror } = volume;
+    const source = mirror === undefined ? undefined : await this.dependencies.mirrors()?.sourceOf(volume);
     const kept = await this.copies.run(name, () =>
-      receive(mountpoint, shipment, new Date(this.dependencies.clock.now()), signal),
+      receive(mountpoint, shipment, new Date(this.dependencies.clock.now()), signal, source),
     );
     if (kept.length > 0) {
       this.dependencies.log.warn(

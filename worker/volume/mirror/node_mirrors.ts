@@ -74,6 +74,10 @@ export class NodeMirrors implements MirrorHooks {
     return (await this.filesOf(volume)).copyOut(volume);
   }
 
+  async sourceOf(volume: LocalVolume): Promise<string> {
+    return (await this.filesOf(volume)).sourceOf(volume.name);
+  }
+
   private async filesOf({ name, mirror = '' }: LocalVolume): Promise<VolumeFiles> {
     return (await this.loading)?.openFiles().get(mirror) ?? Promise.reject(mirrorNotOpen(name));
   }

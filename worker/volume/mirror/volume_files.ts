@@ -219,6 +219,10 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
+  sourceOf(name: string): Promise<string> {
+    return this.folders.use(name);
+  }
+
   /** Runs in the volume's turn, before `volume rm`. */
   async beforeRemoval({ name, mirror, mountpoint }: LocalVolume): Promise<void> {
     if (mirror === this.id) {

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { receive, type Shipment, shippedState } from './receive.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -55,6 +55,21 @@ it("follows the user's changes, keeps the application's, and sets aside what it 
   expect(read()).toEqual({ ä: '2', both: 'app', taken: 'app', kind: '2', 'old/edited': 'app' });
   expect(kept.toSorted()).toEqual(['both', 'old', 'old/edited', 'taken']);
   expect(read(join(top, 'replaced'))).toEqual({ ä: '1', 'old%2Fgone': '1', 'kind%2Fx': '1' });
+});
+
+it('fills a volume whose files are on another file system, as those of a mirror are', async () => {
+  const disk = mkdtempSync('/dev/shm/skt-shipped-');
+  onTestFinished(() => rmSync(disk, { recursive: true }));
+  const source = join(disk, '_data');
+  mkdirSync(source);
+  rmSync(data, { recursive: true });
+  symlinkSync(source, data);
+  for (const text of ['1', '2']) {
+    const unpack = async (folder: string) => write(join(folder, 'files'), { seed: text });
+    const { signal } = new AbortController();
+    await receive(data, { name: text, manner: 'merge', unpack }, new Date(0), signal, source);
+  }
+  expect([read(source), read(join(disk, 'replaced'))]).toEqual([{ seed: '2' }, { seed: '1' }]);
 });
 
 it('never mixes two copies of a database', async () => {

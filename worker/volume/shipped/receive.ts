@@ -29,12 +29,17 @@ interface Receipt {
   readonly files: readonly (readonly [path: string, state: FileState])[];
 }
 
-/** Calls for one volume must take turns. @returns the paths that keep the application's version */
+/**
+ * Calls for one volume must take turns.
+ * @param source the folder that is bound onto the mountpoint. Files are staged beside it, because no link crosses a mount
+ * @returns the paths that keep the application's version
+ */
 export async function receive(
   mountpoint: string,
   shipment: Shipment,
   now: Date,
   signal: AbortSignal,
+  source = mountpoint,
 ): Promise<readonly string[]> {
   const { name, manner, dataPaths = [], mayRemoveMany = false } = shipment;
   const receiptFile = join(dirname(mountpoint), RECEIPT_FILE);
@@ -43,7 +48,7 @@ export async function receive(
   if (receipt?.name === name || (manner !== 'merge' && !isFirst)) {
     return [];
   }
-  return withStaged(join(dirname(mountpoint), 'shipping'), shipment, async (staged) => {
+  return withStaged(join(dirname(source), 'shipping'), shipment, async (staged) => {
     const after = await statesBelow(staged, signal);
     if (manner === 'copy') {
       await eachOf(after.keys(), FILES_AT_ONCE, signal, (path) => lutimes(below(staged, path), now, now));
@@ -52,11 +57,11 @@ export async function receive(
     }
     if (isFirst) {
       await writeDurably(receiptFile, JSON.stringify({ name: '', files: [] } satisfies Receipt));
-      await setAccess(Buffer.from(mountpoint), await lstat(staged));
+      await setAccess(Buffer.from(source), await lstat(staged));
     }
     const before = new Map(receipt?.files);
-    const aside = join(dirname(mountpoint), 'replaced');
-    const kept = await withRoot(mountpoint, (root) =>
+    const aside = join(dirname(source), 'replaced');
+    const kept = await withRoot(source, (root) =>
       mergeFiles({ root, staged, aside, before, after, isFirst, dataPaths, mayRemoveMany, now, signal }),
     );
     const files = [
