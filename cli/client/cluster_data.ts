@@ -47,6 +47,19 @@ export function homesIn(api: Client): Promise<readonly DataCopy[]> {
   return homesOn(api, '');
 }
 
+/** The second copies of mirrored volumes. None if the daemon cannot tell. @param node empty for all */
+export async function mirrorCopies(api: Client, node = ''): Promise<readonly DataCopy[]> {
+  try {
+    const { Copies } = await api.get<DataList>('/skein/volumes', { query: { node } });
+    return Copies.filter(({ State }) => State === 'mirror');
+  } catch (error) {
+    if (error instanceof ApiError) {
+      return [];
+    }
+    throw error;
+  }
+}
+
 /** A leader before 1.2.0 has its advice only in the tasks. */
 export function waysText(copy: DataCopy | undefined): string {
   return printable(copy?.Ways?.map(({ Text }) => Text).join(', or ') ?? 'see `skein service ps`');

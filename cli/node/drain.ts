@@ -99,7 +99,7 @@ async function waitForData(
   quiet: boolean,
 ): Promise<boolean> {
   const ended = await followDataMoves(context, moves, quiet);
-  const problems = reportMoves(context, ended ?? []);
+  const problems = await reportMoves(context, ended ?? []);
   if (problems.length > 0) {
     throw new CliError(
       `${problems.join('\n')}\nWhen that is mended, repeat \`skein node drain --move-data ${ref}\``,

@@ -1,6 +1,7 @@
 // Follows moves of volumes until their services run again, and words their progress and results.
 import { type MoveStand, phaseText } from '../../shared/api/move_text.ts';
 import { shortId } from '../../shared/formats/units.ts';
+import { mirrorCopies } from '../client/cluster_data.ts';
 import type { Context } from '../context.ts';
 import { CliError } from '../errors.ts';
 import { printable } from '../format/cells.ts';
@@ -72,15 +73,22 @@ export async function followDataMoves(
 }
 
 /** Names the copies that stay. @returns what went wrong */
-export function reportMoves({ stdout }: Context, moves: readonly DataMove[]): readonly string[] {
+export async function reportMoves(
+  { api, stdout }: Context,
+  moves: readonly DataMove[],
+): Promise<readonly string[]> {
+  const mirrors = moves.length === 0 ? [] : await mirrorCopies(api);
   const problems: string[] = [];
   for (const { Names, From, To, Phase, Error: reason, SetAside, Starting } of moves) {
     if (Phase === 'failed') {
       problems.push(`${Names.join(', ')} did not leave ${From}: ${reason}`);
       continue;
     }
+    const isSwap = mirrors.some(({ Name, Hostname }) => Hostname === From && Names.includes(Name));
     const lines = [
-      `The old copy stays on ${From} until you run \`skein volume rm --node ${From} ${Names.join(' ')}\`.`,
+      isSwap
+        ? `${From} now keeps the mirror of ${Names.join(', ')}.`
+        : `The old copy stays on ${From} until you run \`skein volume rm --node ${From} ${Names.join(' ')}\`.`,
       ...SetAside.map((name) => `The copy that ${To} had before is now its volume ${name}.`),
     ];
     stdout.write(`${lines.map(printable).join('\n')}\n`);

@@ -94,3 +94,30 @@ test.each([
   ]);
   expect((await run('volume ls --cluster --format {{.State}}')).stdout).toBe('home\nmirror\n');
 });
+
+const SECOND_COPY = { Name: 'data', Type: 'volume', Hostname: 'h1', State: 'mirror', Users: [] };
+
+test.each([
+  ['mirror', 'h1 now keeps the mirror of data.'],
+  ['left', 'The old copy stays on h1 until you run `skein volume rm --node h1 data`.'],
+])('a move that leaves a %s says so', async (State, last) => {
+  const move = { ID: 'm', Names: ['data'], From: 'h1', To: 'h2', Phase: 'done', Bytes: 0, Error: '' };
+  const moves = { json: { Moves: [{ ...move, SetAside: [], Starting: [] }], Notes: [] } };
+  daemon.answers = {
+    'POST /skein/volumes/moves': moves,
+    'GET /skein/volumes/moves': moves,
+    'GET /skein/volumes': { json: { Copies: [{ ...SECOND_COPY, State }], Omitted: 0 } },
+  };
+  expect((await run('volume move data h2')).stdout.trim().split('\n').at(-1)).toBe(last);
+});
+
+test('the removal of a mirror as a volume names the commands for it', async () => {
+  daemon.answers = {
+    'DELETE /skein/node/volumes/data': { status: 404, json: { message: 'no such volume' } },
+    'GET /skein/volumes': { json: { Copies: [SECOND_COPY], Omitted: 0 } },
+  };
+  expect(await run('volume rm --node h1 data')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/h1 keeps the mirror.*`skein volume mirror --off data`/),
+  });
+});

@@ -35,7 +35,7 @@ export const command = defineCommand({
       stdout.write(`moving ${Names.join(', ')} from ${From} to ${To}\n`);
     }
     const ended = flags.detach ? [] : await followDataMoves(context, Moves, flags.quiet);
-    const [problem] = reportMoves(context, ended ?? []);
+    const [problem] = await reportMoves(context, ended ?? []);
     if (problem !== undefined) {
       throw new CliError(problem);
     }

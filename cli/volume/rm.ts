@@ -1,9 +1,10 @@
 // skein volume rm
 import { ApiError, type Client } from '../client/client.ts';
-import type { DataCopy } from '../client/cluster_data.ts';
+import { type DataCopy, mirrorCopies } from '../client/cluster_data.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
+import { CliError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { printable } from '../format/cells.ts';
 import { copiesNamed, elsewhere, isNotFound, NODE_FLAG, onNode } from './place.ts';
@@ -27,6 +28,9 @@ export const command = defineCommand({
         if (force && isOfPlugin(error)) {
           return remove(context.api, name, node, true);
         }
+        if (node !== undefined && isNotFound(error)) {
+          await refuseMirror(context.api, name, node);
+        }
         if (node !== undefined || !isNotFound(error) || isOfPlugin(error)) {
           throw error;
         }
@@ -39,6 +43,18 @@ export const command = defineCommand({
       context.stdout.write(`${name}\n`);
     }),
 });
+
+/** The list of the cluster's data shows it, but the node has no such volume. */
+async function refuseMirror(api: Client, name: string, node: string): Promise<void> {
+  const copy = (await mirrorCopies(api, node)).find(({ Name }) => Name === name);
+  if (copy !== undefined) {
+    throw new CliError(
+      printable(
+        `${copy.Hostname} keeps the mirror of volume ${name}: choose another node with \`skein volume mirror --node NODE ${name}\`, or end the mirror with \`skein volume mirror --off ${name}\``,
+      ),
+    );
+  }
+}
 
 function isOfPlugin(error: unknown): boolean {
   return error instanceof ApiError && /^(?:plugin-|volume-driver-)/.test(error.code ?? '');

@@ -6,6 +6,7 @@ import { same } from '../../shared/model/same.ts';
 import { isContainerTask, isTerminal } from '../../shared/model/task.ts';
 import type { Random } from '../../shared/random.ts';
 import { askForCopies, mayLeaveFolder } from '../control/checks/copied_folders.ts';
+import { endUnlabelledMirrors } from '../data/mirrors/label_ends.ts';
 import type { Attempt } from '../operations/attempt.ts';
 import type { Driver } from '../operations/driver.ts';
 import type { OperationProgress } from '../operations/progress.ts';
@@ -68,6 +69,21 @@ export class RolloutDriver implements Driver<RolloutOperation> {
     return cutShort(tx, operation);
   }
 
+  /** A release that succeeds also ends the mirrors whose labels it has removed. */
+  private commit(
+    attempt: RolloutAttempt,
+    turn: (operation: RolloutOperation, tx: WriteTransaction) => RolloutOperation,
+  ): Promise<void> {
+    const { random, volumes: places } = this.dependencies;
+    return attempt.write((operation, tx) => {
+      const next = turn(operation, tx);
+      if (next.state === 'done' && next.rollout.releaseId !== '') {
+        endUnlabelledMirrors({ tx, places, random }, next.rollout.stack, next.author);
+      }
+      return next;
+    });
+  }
+
   /** Makes the steps of the phase. */
   private async send(attempt: RolloutAttempt): Promise<void> {
     const { store, clock, random, volumes } = this.dependencies;
@@ -83,7 +99,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
       if (constrained.length > 0) {
         await askForCopies({ store, clock, places: volumes }, constrained, attempt.signal);
       }
-      await attempt.write((operation, tx) =>
+      await this.commit(attempt, (operation, tx) =>
         lingering === undefined
           ? afterBatch({ tx, random, places: volumes }, operation, steps)
           : afterFailure(tx, operation, [
@@ -143,7 +159,7 @@ export class RolloutDriver implements Driver<RolloutOperation> {
       }
       if (givesWay || (!isOpen && (!isUndoing || now - since >= LAST_WORDS_MS))) {
         const faults = faultsAmong(store.view, standings);
-        return attempt.write((operation, tx) => afterVerdict(tx, operation, standings, faults));
+        return this.commit(attempt, (operation, tx) => afterVerdict(tx, operation, standings, faults));
       }
       if (isAtCanary !== (phase === 'canary')) {
         await attempt.write((operation, tx) =>

@@ -142,7 +142,7 @@ export interface MirrorFacts {
   readonly sizeBytes: number;
   /** Of the copy that runs. The whole size if the mirror is not current and no link tells. */
   readonly leftBytes: number;
-  /** It ends with its label. */
+  /** A deploy that removes its label ends it. */
   readonly isLabelled: boolean;
   readonly behindSince?: number;
 }

@@ -92,6 +92,8 @@ describe.runIf(canMirror && HAS_TOOLS)('the life of a mirror', { timeout: STEP_M
   test('without its label it is a plain folder, and the command mirrors that with its data', async () => {
     await expect(skein('volume mirror --off shop_data')).rejects.toThrow('remove the label skein.mirror');
     await skein(`service update --detach --mount-add ${MOUNT} shop_db`);
+    await scene.atRest();
+    await skein('volume mirror --off shop_data');
     await noneIsLeft();
     await scene.expectAllRows();
     await skein('volume mirror --size 128m shop_data');

@@ -292,6 +292,21 @@ describe('the doctor', () => {
     expect(record()).toMatchObject({ state: 'alone', home: { nodeId: 'n1' } });
   });
 
+  it('names the packages for a node that has returned without them', async () => {
+    await mirrored(BEHIND);
+    await scene.store.update((tx) => {
+      const node = tx.get('node', 'n2') ?? expect.fail('no node');
+      const { engine, ...description } = node.description ?? expect.fail('no description');
+      const plugins = engine.plugins.filter(({ name }) => name !== MIRROR_PLUGIN.programs);
+      tx.update('node', { ...node, description: { ...description, engine: { ...engine, plugins } } });
+    });
+    report('n1', CUT);
+    report('n2', { ...CUT, problem: 'posix_spawn drbdsetup-84: no such file or directory' });
+    expect((await judged()).findings).toMatchObject([
+      { problem: expect.stringContaining('`apt-get install --no-install-recommends drbd-utils e2fsprogs`') },
+    ]);
+  });
+
   it('only notes a copy while it advances, and a node that a new leader has yet to hear', async () => {
     await mirrored({ state: 'copying', wasCurrent: false });
     const after = async (leftBytes: number) => {
@@ -318,8 +333,8 @@ describe('the doctor', () => {
 });
 
 describe('a label without its mirror', () => {
-  function labelled(source: string, size: string) {
-    const volume = { noCopy: false, labels: { [MIRROR_LABEL]: size } };
+  function labelled(source: string, size: string, key = MIRROR_LABEL) {
+    const volume = { noCopy: false, labels: { [key]: size } };
     const mounts = [{ type: 'volume', source, target: '/0', readOnly: false, volume } as const];
     return { task: taskSpec({ container: { ...taskSpec().container, mounts } }) };
   }
@@ -397,6 +412,26 @@ describe('a label without its mirror', () => {
     expect(await problems()).toEqual([expect.stringMatching(/of only 1000MiB.*failed: the disk is full/)]);
   });
 
+  it.each(['skein.mirrors', 'skein.miror', 'Skein-Mirror', 'skein.mirror.size'])(
+    'is refused as %s',
+    async (key) => {
+      await expect(scene.change('db', labelled('data', '1g', key))).rejects.toThrow(
+        `${key}: write skein.mirror`,
+      );
+    },
+  );
+
+  it('leaves the labels of other programs alone', async () => {
+    await scene.change('db', labelled('data', '1g', 'example.mirror'));
+    expect(await problems()).toEqual([]);
+  });
+
+  it('makes no second mirror while a disk of the volume is in doubt', async () => {
+    await mirrored({ state: 'unknown', home: siteOf(scene.store.view, 'n3') });
+    const request = { ...REQUEST, sizeBytes: SIZE };
+    await expect(scene.api.changeMirror(request, CONTEXT)).rejects.toThrow('has found a mirrored disk');
+  });
+
   it('gets a warning on the service itself', async () => {
     const { spec, meta } = scene.service('db');
     const request = { ref: 'db', version: meta.version, spec: { ...spec, labels: { [MIRROR_LABEL]: '1g' } } };
@@ -411,6 +446,27 @@ it('with two managers left, a mirror still grows and takes another node', async 
   report('n1', CUT);
   await scene.api.changeMirror({ ...REQUEST, node: 'n3', sizeBytes: 2 * SIZE }, CONTEXT);
   expect(record()).toMatchObject({ sizeBytes: 2 * SIZE, successor: { nodeId: 'n3' } });
+});
+
+it('a disk grows without its second node only onto another node', async () => {
+  await mirrored(BEHIND);
+  await scene.setNode('n2', { state: 'down' });
+  report('n1', CUT);
+  const request = { ...REQUEST, sizeBytes: 2 * SIZE };
+  await expect(scene.api.changeMirror(request, CONTEXT)).rejects.toThrow('add --node with another node');
+  await scene.api.changeMirror({ ...request, node: 'n3' }, CONTEXT);
+  expect(record().sizeBytes).toBe(2 * SIZE);
+});
+
+it('a plan says that a constraint ends the failover', async () => {
+  await mirrored();
+  const warningsOf = async (constraint: string) => {
+    const { spec, meta } = scene.service('db');
+    const request = { ref: 'db', version: meta.version, spec: { ...spec, ...using(['data'], constraint) } };
+    return (await scene.api.tryUpdateService({ ...request, rollback: 'none' }, CONTEXT)).warnings;
+  };
+  expect(await warningsOf('node.id==n1')).toEqual([expect.stringMatching(/exclude n2.*does not fail over/)]);
+  expect(await warningsOf('node.id!=n3')).toEqual([]);
 });
 
 describe('the advice for a dead home', () => {

@@ -19,6 +19,7 @@ const MIRROR_RULES = [
   'decide',
   'fitness',
   'hand_over',
+  'label_ends',
   'labels',
   'next_record',
   'overview',

@@ -100,14 +100,12 @@ export class Mounts {
       const path = ['volumes', index];
       const bind = mount.type === 'bind' ? subject.sources.files.binds.get(mount.source ?? '') : undefined;
       if (bind === undefined) {
-        return {
+        const plain = this.plainMount(subject, mount, path);
+        const part = {
           target: mount.target,
-          mount: {
-            Target: mount.target,
-            ReadOnly: mount.read_only,
-            ...this.plainMount(subject, mount, path),
-          },
+          mount: { Target: mount.target, ReadOnly: mount.read_only, ...plain },
         };
+        return warnOfLostLabels(subject, mount, part, path);
       }
       const nested = bind.place.kind === 'node' ? [] : (this.nested.get(bind.path) ?? []);
       // A read-only folder cannot get the missing mount point.
@@ -115,7 +113,7 @@ export class Mounts {
         const target = posix.join(mount.target, one.bind.path.slice(bind.path.length));
         inner.push(this.boundPart(subject, { ...mount, target }, one.bind, path));
       }
-      return this.boundPart(subject, mount, bind, path);
+      return warnOfLostLabels(subject, mount, this.boundPart(subject, mount, bind, path), path);
     });
     return [...inner, ...own];
   }
@@ -216,6 +214,7 @@ export class Mounts {
       .filter((one) => foldersAbove(one).includes(root))
       .map((one) => one.slice(root.length + 1));
     const Labels = defined({
+      ...(volume === '' ? {} : mount.volume?.labels),
       [STACK_LABEL]: volume === '' ? undefined : this.stack,
       [PROJECT_PATH_LABEL]: root,
       [FILES_LABEL]: cargo?.name,
@@ -236,6 +235,16 @@ export class Mounts {
           : undefined,
     };
   }
+}
+
+/** @returns the part */
+function warnOfLostLabels({ warn }: Subject, { volume }: Compose.Mount, part: Part, path: KeyPath): Part {
+  const kept = part.mount?.VolumeOptions?.Labels ?? {};
+  const lost = Object.keys(volume?.labels ?? {}).find((key) => !Object.hasOwn(kept, key));
+  if (lost !== undefined) {
+    warn(path, `the label ${lost} is ignored, because this mount is no volume that the stack makes`);
+  }
+  return part;
 }
 
 function bindMount(Source: string, { bind = {} }: Compose.Mount): Mount {

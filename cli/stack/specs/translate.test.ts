@@ -118,6 +118,24 @@ describe('a data folder', () => {
     );
   });
 
+  const labelled = (source: string) => ({
+    volumes: [{ type: 'bind', source, target: '/db', volume: { labels: { 'skein.mirror': '10g' } } }],
+  });
+
+  it('takes the labels of the long form, and keeps its volume', async () => {
+    const first = await wantedOf({ db });
+    const later = await wantedOf({ db: labelled('./data/db') }, { cluster: deployed(first) });
+    expect([ofService(later), later.warnings]).toMatchObject([
+      [{ Source: ofService(first)[0]?.Source, VolumeOptions: { Labels: { 'skein.mirror': '10g' } } }],
+      [],
+    ]);
+  });
+
+  it('warns of such a label on a folder of the node', async () => {
+    const { warnings } = await wantedOf({ db: labelled('/srv/db') });
+    expect(warnings).toEqual([expect.stringContaining('the label skein.mirror is ignored')]);
+  });
+
   it('is seen by a later bind of a folder inside or above', async () => {
     for (const first of [{ db }, { all }]) {
       const wanted = await wantedOf({ db, all }, { cluster: deployed(await wantedOf(first)) });

@@ -136,7 +136,7 @@ function choose(view: ReadView, { names, node }: ReleaseDataRequest): readonly C
     }
     if (copy.state === 'home' && isOnMirror(view, name, copy.nodeId) && !isNodeAway(view, copy.nodeId)) {
       throw precondition(
-        `volume ${name} has a mirror: first remove its label ${MIRROR_LABEL}, or run \`skein volume mirror --off ${name}\``,
+        `volume ${name} has a mirror: first deploy without its label ${MIRROR_LABEL}, or run \`skein volume mirror --off ${name}\``,
       );
     }
     return { name, copy, tasks: dependants(view, name, copy), leavers: [] };

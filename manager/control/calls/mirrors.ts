@@ -95,7 +95,7 @@ export class MirrorCalls {
 
 function end(on: MirrorWriter, record: Mirror, author: string): ReturnType<typeof beginEnd> {
   return labelledBytes(cargoOf(on.tx, record.names, record.home.nodeId)) > 0
-    ? `a service asks for it: remove the label ${MIRROR_LABEL}, which ends the mirror too`
+    ? `a service asks for it: remove the label ${MIRROR_LABEL} first. A deploy without it ends the mirror too`
     : beginEnd(on, record, author);
 }
 

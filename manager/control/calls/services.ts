@@ -21,6 +21,7 @@ import { judgeServers } from '../../data/homes/one_server.ts';
 import { checkHomes, withTypedConstraints } from '../checks/constraint_change.ts';
 import { keepingLasting } from '../../data/homes/lasting.ts';
 import { inheritHomes } from '../../data/homes/settle.ts';
+import { keptMirrorNotes } from '../../data/mirrors/label_ends.ts';
 import { dataWarnings, leftDataOf } from '../../data/advice/warnings.ts';
 import { withHold } from '../../start_order/held_update.ts';
 import type { ReadView, WriteTransaction } from '../../store/api.ts';
@@ -132,7 +133,7 @@ export class ServiceCalls {
     let warnings: readonly string[] = [];
     const updated = await this.calls.writeObject(context, 'service', (tx) => {
       const decided = updateService({ tx, places: this.places }, request);
-      warnings = decided.warnings;
+      warnings = [...decided.warnings, ...keptMirrorNotes(tx, decided.service)];
       return decided.service.id;
     });
     return { service: updated, warnings };

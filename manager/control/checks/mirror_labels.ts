@@ -1,4 +1,5 @@
 // Refuses the label of a mirror where it could not protect the volume.
+import { changes } from '../../../shared/formats/closest.ts';
 import type { Mount } from '../../../shared/model/container.ts';
 import { isPerNode } from '../../../shared/model/job.ts';
 import type { ServiceSpec } from '../../../shared/model/service.ts';
@@ -18,6 +19,10 @@ import { clusterOf } from '../../store/the_cluster.ts';
 import { precondition } from '../errors.ts';
 import { adviseOnParts, checkParts, type PartCheck } from './changed_parts.ts';
 
+const MAX_TYPOS = 2;
+/** As in `skein.mirror.size` and `skein.volume.mirror`. */
+const MORE_WORDS = /^skein\.(?:mirror[\w.-]{1,20}|volumes?\.mirror)$/;
+
 export function mirrorLabelChecks(
   view: ReadView,
   reports: MirrorReports | undefined,
@@ -30,6 +35,10 @@ export function mirrorLabelChecks(
   const text = ({ source, problem }: { readonly source: string; readonly problem: string | undefined }) =>
     problem && `volume ${source} cannot be mirrored, because ${problem}`;
   return [
+    checkParts(
+      ({ task }) => task.container.mounts.flatMap(({ volume }) => Object.keys(volume?.labels ?? {})),
+      (key) => (isMistyped(key) ? `a volume has the unknown label ${key}: write ${MIRROR_LABEL}` : undefined),
+    ),
     checkParts(
       problemsOf((mount, spec) => mountProblem(view, mount, spec)),
       text,
@@ -57,6 +66,13 @@ export function mirrorLabelChecks(
       text,
     ),
   ];
+}
+
+/** Such a label would leave a person to believe in a mirror. */
+function isMistyped(key: string): boolean {
+  const word = key.toLowerCase();
+  const isNear = word.length <= MIRROR_LABEL.length + MAX_TYPOS && changes(word, MIRROR_LABEL) <= MAX_TYPOS;
+  return key !== MIRROR_LABEL && (isNear || MORE_WORDS.test(word));
 }
 
 /** A disk that the node has for this volume counts as room. A name with a template does not tell which disk that is. */

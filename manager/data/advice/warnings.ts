@@ -13,7 +13,7 @@ import { departuresBy } from '../homes/held_data.ts';
 import { nextTasks } from '../homes/next_task.ts';
 import { departureText } from '../words/left_data.ts';
 import { hostsText } from '../words/waits.ts';
-import { type HomeSources, whereabouts } from '../homes/whereabouts.ts';
+import { allows, constraintsOf, type HomeSources, type Site, whereabouts } from '../homes/whereabouts.ts';
 
 const MAX_WARNINGS = 10;
 /** Of one service. The doctor names all. */
@@ -39,6 +39,7 @@ export function dataWarnings(sources: HomeSources, service: Service): readonly s
     ...excludeWarnings(service.spec),
     ...orderWarnings(sources, service, tasks),
     ...moves,
+    ...new Set(tasks.flatMap((task) => failoverWarnings(sources, service, task))),
   ];
   return all.length > MAX_WARNINGS
     ? [...all.slice(0, MAX_WARNINGS), 'more data stays behind: see `skein volume ls --cluster`']
@@ -63,6 +64,19 @@ function orderWarnings({ view }: HomeSources, { spec }: Service, tasks: readonly
         `${spec.name} is updated stop-first where a replica is the only writer of a volume or folder, because two tasks would write it together. The label ${SHARED_WRITES_LABEL}=true allows start-first`,
       ]
     : [];
+}
+
+function failoverWarnings({ view }: HomeSources, { spec }: Service, task: Task): readonly string[] {
+  const isAllowed = (site: Site) => allows(view, constraintsOf(task), site);
+  return homeClaims(view, task, spec).flatMap(({ name }) =>
+    view
+      .byName('mirror', name)
+      .filter(({ home, mirror }) => isAllowed(home) && mirror !== undefined && !isAllowed(mirror))
+      .map(
+        ({ mirror }) =>
+          `the constraints exclude ${mirror?.hostname}, which has the mirror of ${dataText(name)}. So ${spec.name} does not fail over if its home dies`,
+      ),
+  );
 }
 
 function moveWarnings(sources: HomeSources, service: Service, task: Task): readonly string[] {

@@ -8,6 +8,7 @@ import { dataText, isFolder } from '../../../shared/model/volumes/volume.ts';
 import { shellWord } from '../../../shared/text.ts';
 import { type Cargo, cargoOf, stopProblem } from '../move_plan/move_plan.ts';
 import { beginMove } from '../move_plan/move_steps.ts';
+import { isNodeAway } from '../homes/absent_nodes.ts';
 import { copyOn } from '../homes/records.ts';
 import type { HomeSources, Site } from '../homes/whereabouts.ts';
 import { activeMoveOf } from '../../operations/move_records.ts';
@@ -86,16 +87,22 @@ function recordFor(on: Planner, wish: Wish, cargo: Cargo): Mirror | string {
   if (other !== undefined) {
     return `its group has two mirrors: end one with \`skein volume mirror --off ${shellWord(other.names[0] ?? '')}\``;
   }
+  // Such a record may name the wrong home, and the volume may be on its disk.
+  if (present === undefined && cargo.names.some((name) => view.byName('mirror', name).some(isUnknown))) {
+    return 'skein has found a mirrored disk of it, and waits for the other node: see `skein doctor`';
+  }
   // A cluster that has lost a manager must still be able to grow a disk, and to replace its mirror.
   const problem = (present ? undefined : clusterProblem(view)) ?? groupProblem(view, cargo, wish.home);
   return problem ?? (present === undefined ? made(on, wish, cargo) : changed(on, present, wish, cargo));
 }
 
 export function beginEnd(on: MirrorWriter, record: Mirror, author: string): MirrorOperation | string {
-  return (
-    busyProblem({ view: on.tx, places: on.places }, record) ??
-    begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author)
-  );
+  return busyProblem({ view: on.tx, places: on.places }, record) ?? queueEnd(on, record, author);
+}
+
+/** It waits for other operations on the data, and for the home to serve. */
+export function queueEnd(on: MirrorWriter, record: Mirror, author: string): MirrorOperation {
+  return begin(on, { mirrorId: record.id, names: record.names, isEnd: true }, author);
 }
 
 /** For a drain that begins. It then waits for these moves, and does not stop their services for good. */
@@ -152,6 +159,10 @@ function groupProblem(view: ReadView, { names }: Cargo, home: Site): string | un
   return names.length > MAX_VOLUMES ? `its group has more than ${MAX_VOLUMES} volumes` : undefined;
 }
 
+function isUnknown({ state }: Mirror): boolean {
+  return state === 'unknown';
+}
+
 function busyProblem({ view, places }: HomeSources, record: Mirror): string | undefined {
   const open = openChangeOf(view, record.id);
   if (open !== undefined) {
@@ -160,6 +171,13 @@ function busyProblem({ view, places }: HomeSources, record: Mirror): string | un
   return serves(reportOf(places.mirrors, record, record.home)) && record.state !== 'parting'
     ? undefined
     : `its home ${record.home.hostname} does not serve it now: see \`skein doctor\``;
+}
+
+/** The file system grows only when both disks have. */
+function downMirrorProblem(view: ReadView, { mirror }: Mirror): string | undefined {
+  return mirror && isNodeAway(view, mirror.nodeId)
+    ? `its second node ${mirror.hostname} is down, and both disks must grow: bring it back, or add --node with another node`
+    : undefined;
 }
 
 function made(sources: Planner, wish: Wish, cargo: Cargo): Mirror | string {
@@ -217,6 +235,7 @@ function changed(sources: Planner, record: Mirror, wish: Wish, cargo: Cargo): Mi
   const growing = sizeBytes === record.sizeBytes ? [] : node ? [record.home] : endsOf(record);
   const problem =
     busyProblem(sources, record) ??
+    (growing.length > 1 ? downMirrorProblem(sources.view, record) : undefined) ??
     growing.map((end) => diskProblem(sources, end, sizeBytes - record.sizeBytes)).find(Boolean) ??
     (node && mirrorNodeProblem(sources, next, cargo, node));
   if (problem !== undefined || node === undefined) {

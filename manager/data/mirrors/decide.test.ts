@@ -126,6 +126,11 @@ describe('current', () =>
       { home: { ...SERVING, ...HANGS }, mirror: LINKED, mayFailOver: false },
       'stay',
     ],
+    [
+      'a swap onto a disk that hangs keeps its link',
+      { home: { ...LINKED, ...HANGS }, mirror: SERVING },
+      'stay',
+    ],
     ['a mirror that hangs parts the two', { home: SERVING, mirror: { ...LINKED, ...HANGS } }, PART],
     ['a dead home parts the two', { mirror: { link: 'waiting' } }, PART],
     ["the mirror's disk fails", { home: { ...SERVING, peerDisk: 'failed' } }, PART_FOR_COPY],

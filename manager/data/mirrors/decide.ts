@@ -94,7 +94,8 @@ function whileLinked(record: Mirror, { home, mirror, ageMs, mayFailOver }: Facts
   const [own, other] = [home.report, mirror.report];
   if (home.hangs) {
     // Without a failover, parting only harms: the link lets the writes go on as soon as the disk does.
-    const mayTakeOver = record.state === 'current' && other?.disk === 'whole' && !mirror.hangs;
+    const mayTakeOver =
+      record.state === 'current' && other?.disk === 'whole' && !other.isPrimary && !mirror.hangs;
     if (mayTakeOver && mayFailOver()) {
       return { kind: 'part', needsFullCopy: false };
     }

@@ -23,6 +23,8 @@ import { serves } from './decide.ts';
 import { ended, inNextEpoch, type MirrorOperation, putMirror, reportOf } from '../homes/mirror_records.ts';
 
 const LOOK_MS = 100;
+/** The nodes report no more often. */
+const COPY_LOOK_MS = 1_000;
 /** For the home to make its disk, and for a copy that does not advance. */
 const STALL_MS = 120_000;
 /** For a first import, a job, and the grace periods of the group. */
@@ -141,17 +143,18 @@ class MirrorAttempt {
     );
   }
 
+  /** It needs no limit of time, because what is left must fall within each `STALL_MS`. */
   private async followCopy(): Promise<void> {
     const { clock } = this.dependencies;
     let least = Number.POSITIVE_INFINITY;
     let advancedAt = clock.monotonic();
-    await poll({ clock, everyMs: LOOK_MS, limitMs: COPY_MS, signal: this.attempt.signal }, () => {
+    for (;;) {
       const record = this.record();
       const report = this.report();
       const to = record.mirror?.hostname ?? 'a second node';
       if (record.state === 'current' && !record.successor && report?.grownBytes === record.sizeBytes) {
         this.show(`mirrored on ${to}`, 'done');
-        return true;
+        return;
       }
       if (record.state === 'copying' && report?.link === 'connected' && report.leftBytes < least) {
         [least, advancedAt] = [report.leftBytes, clock.monotonic()];
@@ -160,8 +163,8 @@ class MirrorAttempt {
       if (clock.monotonic() - advancedAt > STALL_MS) {
         throw refusal(`the copy to ${to} does not advance. skein keeps trying: see \`skein doctor\``);
       }
-      return undefined;
-    });
+      await clock.sleep(COPY_LOOK_MS, this.attempt.signal);
+    }
   }
 
   private conversion(view: ReadView, names: readonly string[]): Conversion {

@@ -14,6 +14,9 @@ const LEAST_MANAGERS = 3;
 /** DRBD's own file, and what the node's other work needs. */
 const RESERVE_BYTES = 192 * MIB;
 
+/** Ubuntu's virtual kernel lacks DRBD. This package brings the further modules, also with each later kernel. */
+const GET_KERNEL = 'apt-get install linux-image-generic';
+
 export function clusterProblem(view: ReadView): string | undefined {
   const managers = view.managers().filter(({ role }) => role === 'manager');
   return managers.length < LEAST_MANAGERS
@@ -30,11 +33,11 @@ export function drbdProblem(node: Node): string | undefined {
     return tooOld;
   }
   if (!has(MIRROR_PLUGIN.kernel)) {
-    return `the kernel of ${hostname} has no DRBD 8.4, or is older than Linux 6: boot the kernel of Debian 12 or later, or on Ubuntu 24.04 install linux-modules-extra`;
+    return `the kernel of ${hostname} has no DRBD 8.4, or is older than Linux 6: boot the kernel of Debian 12 or later, or on Ubuntu run \`${GET_KERNEL}\` there and reboot`;
   }
   return has(MIRROR_PLUGIN.programs)
     ? undefined
-    : `${hostname} lacks the programs of a mirror: run \`apt-get install drbd-utils e2fsprogs\` there`;
+    : `${hostname} lacks the programs of a mirror: run \`apt-get install --no-install-recommends drbd-utils e2fsprogs\` there`;
 }
 
 /**

@@ -7,7 +7,7 @@ import { shellWord } from '../../../shared/text.ts';
 import { cargoOf } from '../move_plan/move_plan.ts';
 import type { HomeSources } from '../homes/whereabouts.ts';
 import { hasEveryWrite, PROMOTE_AFTER_MS, serves } from './decide.ts';
-import { chooseMirrorNode, clusterProblem } from './fitness.ts';
+import { chooseMirrorNode, clusterProblem, drbdProblem } from './fitness.ts';
 import { handOverProblem } from './hand_over.ts';
 import { isHeld, openChangeOf } from '../homes/mirror_records.ts';
 
@@ -104,6 +104,10 @@ function riskOf(on: Seen): MirrorRisk | undefined {
       `skein does not know which copy is the newest. Bring back both nodes, or go on with one copy by \`skein volume promote ${word}\`, or give up both by \`skein volume mirror --off --force ${word}\``,
     );
   }
+  const lack = lackOf(on, home);
+  if (lack !== undefined) {
+    return lasting(lack, SHOW_NODES);
+  }
   if (own?.hangs) {
     return lostHomeRisk(on);
   }
@@ -132,6 +136,12 @@ function riskOf(on: Seen): MirrorRisk | undefined {
   return changing !== undefined && change?.mirror.phase !== 'syncing'
     ? changing
     : (linkRisk(on) ?? copyRisk(on));
+}
+
+/** A node may return from a reboot without DRBD. The error of its next step would not name the remedy. */
+function lackOf({ view }: Seen, end: MoveEnd): string | undefined {
+  const node = view.get('node', end.nodeId);
+  return node?.status.state === 'ready' ? drbdProblem(node) : undefined;
 }
 
 function lostHomeRisk(on: Seen): MirrorRisk {
@@ -197,6 +207,10 @@ function linkRisk(on: Seen): MirrorRisk | undefined {
     return typeof choice === 'string'
       ? lasting(`no node can keep the second copy, because ${choice}`, SHOW_NODES)
       : passing(`its copy to ${choice.hostname} is about to begin`);
+  }
+  const lack = lackOf(on, mirror);
+  if (lack !== undefined) {
+    return lasting(lack, SHOW_NODES);
   }
   if (other === undefined) {
     const way = serves(own)

@@ -1,5 +1,5 @@
-// Begins the operations that nobody types: a label makes, grows and ends a mirror, a restored volume returns to its disk, and
-// the home of a mirror leaves a drained node.
+// Begins the operations that nobody types: a label makes and grows a mirror, a restored volume returns to its disk, and
+// the home of a mirror leaves a drained node. It ends no mirror.
 import type { Startable } from '../../../shared/lifecycle.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { isDraining } from '../../../shared/model/move.ts';
@@ -9,11 +9,11 @@ import type { Mirror } from '../../../shared/model/volumes/mirror.ts';
 import type { Random } from '../../../shared/random.ts';
 import { cargoOf } from '../move_plan/move_plan.ts';
 import { bindingCopies } from '../homes/records.ts';
-import { operationsIn } from '../../operations/records.ts';
+import { openOperations, operationsIn } from '../../operations/records.ts';
 import type { ReadView, StoreChange, WriteTransaction } from '../../store/api.ts';
 import { DueLoop, type DueLoopDependencies } from '../../store/loops/due_loop.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
-import { AUTHOR, beginEnd, beginMirror, beginSwap } from './begin.ts';
+import { AUTHOR, beginMirror, beginSwap } from './begin.ts';
 import { hasMirrorLabel, labelledBytes, labelledGroups } from './labels.ts';
 import type { MirrorWriter } from './next_record.ts';
 import { mirrorOf, putMirror, reportOf } from '../homes/mirror_records.ts';
@@ -116,23 +116,23 @@ function followLabels(on: MirrorWriter, service: Service): void {
 function followRecord(on: MirrorWriter, record: Mirror): void {
   const { tx, places } = on;
   const { names, home } = record;
+  // A deploy that runs may yet end it. Otherwise it stays, as if the command had made it, and no later plan ends it.
+  const hasLostLabel = record.isLabelled && labelledBytes(cargoOf(tx, names, home.nodeId)) === 0;
+  if (hasLostLabel && !openOperations(tx).some(({ kind }) => kind === 'rollout')) {
+    putMirror(tx, { ...record, isLabelled: false });
+    return;
+  }
   const report = reportOf(places.mirrors, record, home);
   if (!report?.isOpen) {
     return;
   }
   const node = tx.get('node', home.nodeId);
-  const cargo = cargoOf(tx, names, home.nodeId);
   const beside = names.find(
     (name) =>
       bindingCopies(tx, name).some(({ nodeId }) => nodeId === home.nodeId) &&
       !report.inside.some((one) => one.name === name),
   );
-  // A stack that is removed keeps its mirror, as it keeps its volumes.
-  if (record.isLabelled && cargo.tasks.length > 0 && labelledBytes(cargo) === 0) {
-    if (mayBegin(tx, names)) {
-      beginEnd(on, record, AUTHOR);
-    }
-  } else if (beside !== undefined) {
+  if (beside !== undefined) {
     if (mayBegin(tx, names)) {
       beginMirror(on, { name: beside, home, sizeBytes: 0, isLabelled: false, author: AUTHOR });
     }

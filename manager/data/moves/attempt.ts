@@ -22,7 +22,14 @@ import type { Attempt } from '../../operations/attempt.ts';
 import { asDataMove, type Move } from '../../operations/move_rows.ts';
 import type { ReadView, Store, WriteTransaction } from '../../store/api.ts';
 import type { VolumePlaces } from '../../store/volume_places.ts';
-import { boundPaths, cargoOf, mirrorOfMove, moveProblem, stopProblem } from '../move_plan/move_plan.ts';
+import {
+  boundPaths,
+  cargoOf,
+  mirrorOfMove,
+  mirrorProblem,
+  moveProblem,
+  stopProblem,
+} from '../move_plan/move_plan.ts';
 import { swap, swapProblem, userProblem } from './swap.ts';
 
 /** Enough for a reboot. The services are not held meanwhile. */
@@ -91,6 +98,8 @@ export class MoveAttempt {
       { name: names.join(', '), state: 'busy', text: `waiting for the mirror on ${to.hostname}` },
     ]);
     await this.until(NODE_WAIT_MS, (view) => {
+      // The mirror may have gone to another node since, and no wait brings it back.
+      refuse(mirrorProblem(view, this.move));
       const problem = swapProblem(view, recordIn(view), this.move);
       // A new leader may find the group stopped. It runs again while the mirror is awaited.
       return problem !== undefined && holdsTasks(this.move) ? raise(interrupted(problem)) : problem;

@@ -33,7 +33,7 @@ export interface Mirror {
   readonly sizeBytes: number;
   /** Below `MAX_MIRRORS`. It gives the port and the number of the device. */
   readonly number: number;
-  /** A label has asked for it, so it ends with the label. */
+  /** A label asks for it, so a deploy that removes the label ends it. */
   readonly isLabelled: boolean;
   /** The home may make an empty disk. */
   readonly isNew: boolean;

@@ -97,8 +97,12 @@ export class SimDiskFiles implements DiskFiles {
     };
   }
 
-  measure(): Promise<void> {
-    return this.surroundings.pause();
+  async measure({ isEnd }: { readonly isEnd: boolean }): Promise<void> {
+    await this.surroundings.pause();
+    const { mirror = this.surroundings.id } = this.executor.machine.data.visible.get(VOLUME) ?? {};
+    if (!isEnd && mirror !== this.surroundings.id) {
+      throw new SkeinError('conflict', 'mirror-refused', 'the volume has another mirror');
+    }
   }
 
   async putIn(_conversion: unknown, signal: AbortSignal): Promise<void> {

@@ -41,16 +41,21 @@ export class Evening {
 
   async untilWell(): Promise<void> {
     const { day } = this;
-    if (await this.serves(() => this.isCurrent() || this.isOff())) {
-      if (this.isCurrent()) {
-        return;
+    const comesToRest = () => this.serves(() => this.isCurrent() || this.isOff());
+    if (!(await comesToRest())) {
+      if (day.record?.state !== 'parting' || !day.record.needsFullCopy) {
+        throw this.stall();
       }
-      await day.commands.mirror();
-    } else if (day.record?.state === 'parting' && day.record.needsFullCopy) {
       await this.promote();
-    } else {
-      throw this.stall();
+      // An end that has waited for the home goes on now.
+      if (!(await comesToRest())) {
+        throw this.stall();
+      }
     }
+    if (this.isCurrent()) {
+      return;
+    }
+    await day.commands.mirror();
     if (!(await this.serves(() => this.isCurrent()))) {
       throw this.stall();
     }

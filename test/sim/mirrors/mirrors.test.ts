@@ -28,6 +28,15 @@ it('the home may lose its power while the mirror goes to another node', async ()
   expect([violation, stats.promotions]).toEqual([undefined, 0]);
 });
 
+it('a swap ends when its mirror goes to another node', async () => {
+  const step = { who: 'mirror', forMs: 1_000, dice: 0.6, pauseMs: 55 } as const;
+  const steps = [
+    { ...step, kind: 'other-node' },
+    { ...step, kind: 'swap' },
+  ] as const;
+  expect((await mirrorHistory({ seed: 147, steps })).violation).toBeUndefined();
+});
+
 it.each([
   ['home', 'all of the disk', 0],
   ['home', 'only the mirrored files', 0.9],
