@@ -61,7 +61,7 @@ import { postToNode } from './channels/node_calls.ts';
 import { Switchboard } from './channels/switchboard.ts';
 import { guardEarlierLeader } from './control/earlier_leader.ts';
 import type { MirrorSteps } from '../shared/protocol/mirrors.ts';
-import { mirrorStepsAt } from './data/mirrors/node_steps.ts';
+import { fetchMirrorImage, mirrorStepsAt } from './data/mirrors/node_steps.ts';
 import { NodeSteps } from './data/moves/node_steps.ts';
 import type { Dispatcher } from './dispatcher/dispatcher.ts';
 import { History } from './watch/history/history.ts';
@@ -81,6 +81,7 @@ import type { MemberFile } from './raft/member_file.ts';
 import { Overview } from './watch/overview/overview.ts';
 import { ImageCatalog } from './images/catalog.ts';
 import { CopyKeeper } from './images/copy_keeper.ts';
+import { MirrorImages } from './images/mirror_images.ts';
 import { ImageRelay } from './images/relay.ts';
 import { SourceChannels } from './images/source_channels.ts';
 import { Spools } from './images/spools.ts';
@@ -203,6 +204,13 @@ export class RunningManager {
         catalog: this.images,
         order: (nodeId, { name, pinnedId }, signal) =>
           postToNode(sources.openOrdinary(nodeId), `/skein/images/${pinnedId}/copy`, { Name: name }, signal),
+      }),
+      new MirrorImages({
+        store,
+        clock,
+        log: log.child({ part: 'mirrors' }),
+        reports: volumes.mirrors,
+        fetch: (nodeId, image, signal) => fetchMirrorImage(sources.openOrdinary(nodeId), image, signal),
       }),
     ];
     this.keeper = new LockKeeper(

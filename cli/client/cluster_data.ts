@@ -27,6 +27,13 @@ export interface DataCopy {
 export interface DataList {
   readonly Copies: readonly DataCopy[];
   readonly Omitted: number;
+  /** The disks of former mirrors. */
+  readonly SetAside?: readonly {
+    readonly Hostname: string;
+    readonly Path: string;
+    readonly Names: readonly string[];
+    readonly Bytes: number;
+  }[];
 }
 
 /** Empty if the daemon or the leader is of an earlier release, which has no homes. */

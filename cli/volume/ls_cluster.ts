@@ -17,7 +17,11 @@ export async function listClusterVolumes(
   { api, stdout, stderr }: Context,
   options: ListOptions & { readonly node: string | undefined },
 ): Promise<void> {
-  const { Copies, Omitted } = await api.get<DataList>('/skein/volumes', {
+  const {
+    Copies,
+    Omitted,
+    SetAside = [],
+  } = await api.get<DataList>('/skein/volumes', {
     query: { size: !options.quiet, node: options.node },
   });
   const isForPeople = options.format === undefined || options.format.startsWith('table');
@@ -38,6 +42,10 @@ export async function listClusterVolumes(
   }));
   const shown = rows.filter(({ Name }, index) => !options.quiet || Name !== rows[index - 1]?.Name);
   printList(stdout, COLUMNS, options, shown);
+  for (const { Hostname, Path, Names, Bytes } of options.quiet ? [] : SetAside) {
+    const disk = Names.length === 0 ? 'a disk' : `the disk of ${Names.join(', ')}`;
+    stderr.write(`${printable(`${Hostname} has set aside ${disk} in ${Path}: ${binarySize(Bytes)}`)}\n`);
+  }
   if (Omitted > 0) {
     stderr.write(`${Omitted} more are not shown: name a node with --node\n`);
   }

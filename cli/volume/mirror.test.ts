@@ -121,3 +121,12 @@ test('the removal of a mirror as a volume names the commands for it', async () =
     stderr: expect.stringMatching(/h1 keeps the mirror.*`skein volume mirror --off data`/),
   });
 });
+
+test('the list of the cluster names a disk that was set aside, beside its table', async () => {
+  const SetAside = [{ Hostname: 'h1', Path: '/m/a.aside-1', Names: ['data'], Bytes: 2 * GIB }];
+  daemon.answers = { 'GET /skein/volumes': { json: { Copies: [], Omitted: 0, SetAside } } };
+  expect((await run('volume ls --cluster')).stderr).toBe(
+    'h1 has set aside the disk of data in /m/a.aside-1: 2GiB\n',
+  );
+  expect(await run('volume ls --cluster -q')).toMatchObject({ stdout: '', stderr: '' });
+});

@@ -5,7 +5,8 @@ import type { Node } from '../../shared/model/node.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { memoryStore } from '../../test/support/memory_store.ts';
-import { node, task } from '../../test/support/objects.ts';
+import { mirrorRecord } from '../../test/support/mirrored_disks.ts';
+import { containerSpec, node, task, taskSpec } from '../../test/support/objects.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { ImageCatalog } from './catalog.ts';
 
@@ -45,6 +46,7 @@ async function setUp() {
   await store.update((tx) => tx.create('task', own));
   await catalog.report({ images: [] }, from('asker'));
   return {
+    store,
     catalog,
     put,
     remove: (id: string) => store.update((tx) => tx.remove('node', id)),
@@ -81,4 +83,28 @@ it('the catalog names a node of an earlier release until none is left', async ()
   expect(await problem()).toContain('upgrade b first');
   await remove('b');
   expect(await problem()).toBe('');
+});
+
+it('the second node of a mirror may ask for the images that run on it, and for no others', async () => {
+  const { store, catalog } = await setUp();
+  await store.update((tx) => {
+    tx.create('mirror', mirrorRecord());
+    for (const source of ['data', 'other']) {
+      const mounts = [{ type: 'volume', source, target: '/0', readOnly: false } as const];
+      const spec = taskSpec({ container: containerSpec({ image: `${source}:1`, mounts }) });
+      tx.create(
+        'task',
+        task({
+          id: source,
+          nodeId: 'n1',
+          spec,
+          status: { ...task({ id: source }).status, state: 'running' },
+        }),
+      );
+    }
+  });
+  const ask = (nodeId: string, name: string) => catalog.locate({ name, pinnedId: '' }, from(nodeId));
+  await ask('n2', 'data:1');
+  await expect(ask('n2', 'other:1')).rejects.toMatchObject({ code: 'image-not-yours' });
+  await expect(ask('n3', 'data:1')).rejects.toMatchObject({ code: 'image-not-yours' });
 });

@@ -24,6 +24,7 @@ import type { Store, StoreChange } from '../store/api.ts';
 import { isStaying, isUp } from './copy_targets.ts';
 import { imageNotYours } from './errors.ts';
 import { GrantedRemovals } from './granted_removals.ts';
+import { containersOnMirror } from './mirror_images.ts';
 import { ImageNeeds, isLiving, keyOf } from './needs.ts';
 
 /** Nodes that one answer offers. They are drawn by chance, so nodes that got an image help to spread it. */
@@ -268,10 +269,17 @@ export class ImageCatalog implements ImageCatalogService {
 
   /** @throws SkeinError `image-not-yours` */
   private idForTask(nodeId: Id, { name, pinnedId }: WantedImage): string {
-    const spec = this.dependencies.store.view
+    const { view } = this.dependencies.store;
+    const own = view
       .tasksByNode(nodeId)
       .filter(isLiving)
-      .flatMap((task) => imagesOf(task.spec.container))
+      .map((task) => task.spec.container);
+    // The second node of a mirror must be ready to run those tasks.
+    const mirrored = [...view.all('mirror')]
+      .filter(({ mirror }) => mirror?.nodeId === nodeId)
+      .flatMap((record) => containersOnMirror(view, record));
+    const spec = [...own, ...mirrored]
+      .flatMap(imagesOf)
       .find(({ image, imagePin }) => image === name && (imagePin?.id ?? '') === pinnedId);
     if (spec === undefined) {
       throw imageNotYours();

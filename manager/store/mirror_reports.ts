@@ -1,6 +1,6 @@
 // What each node has last said of its mirrored disks. Only the leader has it, in memory.
 import type { Id } from '../../shared/model/meta.ts';
-import type { DiskOrder, DiskReport, NodeDisks } from '../../shared/protocol/mirrors.ts';
+import type { DiskOrder, DiskReport, MirrorHost, NodeDisks } from '../../shared/protocol/mirrors.ts';
 
 /** A node of a mirror is asked each second. An older answer says nothing about now. */
 const FRESH_MS = 5_000;
@@ -15,6 +15,8 @@ interface Answer extends NodeDisks {
 }
 
 export class MirrorReports {
+  /** By the id of a mirror: words about an image, which continue the name of its second node. */
+  readonly imageProblems = new Map<Id, string>();
   private readonly answers = new Map<Id, Answer>();
   private now: () => number = () => 0;
   private beganAt = 0;
@@ -84,6 +86,11 @@ export class MirrorReports {
   hasGivenUp(nodeId: Id, id: Id): boolean {
     const answer = this.answers.get(nodeId);
     return answer?.dismissed.includes(id) === true && answer.disks.every((disk) => disk.id !== id);
+  }
+
+  /** From its last answer, however old. */
+  host(nodeId: Id): MirrorHost | undefined {
+    return this.answers.get(nodeId)?.host;
   }
 
   freeBytes(nodeId: Id): number | undefined {

@@ -9,7 +9,7 @@ import { isTerminal, type Task } from '../model/task.ts';
 import { taskSpecOf } from '../model/task_spec.ts';
 import type { DataCopy } from '../protocol/data.ts';
 import type { LoneImage } from '../protocol/images.ts';
-import type { ListedMirror } from '../protocol/mirrors.ts';
+import type { ListedAsideDisk, ListedMirror } from '../protocol/mirrors.ts';
 import { absence } from '../task_volumes.ts';
 import { shellWord } from '../text.ts';
 import type { ChannelView } from '../protocol/alerts.ts';
@@ -21,7 +21,7 @@ import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
 import { DAY_MS, expiryText, type Finding, READ_LOG, START_DAEMON } from './finding.ts';
 import { checkLoneImages } from './image_checks.ts';
-import { checkMirrors } from './mirror_checks.ts';
+import { asideFinding, checkMirrors } from './mirror_checks.ts';
 import { checkPlugins } from './plugin_checks.ts';
 import { checkSharing } from './sharing_checks.ts';
 import { judgeServices } from './service_checks.ts';
@@ -60,6 +60,7 @@ export interface ClusterState {
   readonly loneImages?: readonly LoneImage[] | undefined;
   /** Absent under a leader of an earlier release. */
   readonly mirrors?: readonly ListedMirror[] | undefined;
+  readonly setAside?: readonly ListedAsideDisk[] | undefined;
 }
 
 export function nameOf({ id, description }: Node): string {
@@ -81,6 +82,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkPlugins(cluster.nodes, cluster.tasks),
     ...checkSharing(cluster.copies ?? []),
     ...checkMirrors(cluster.mirrors ?? [], cluster.copies ?? []),
+    ...(cluster.setAside ?? []).map(asideFinding),
     ...checkBackups(cluster.backups ?? { Data: [] }, timeOfDay),
     ...checkDomains(domains, sites),
     ...checkMemory(cluster),

@@ -47,6 +47,7 @@ export const KINDS = {
 
   'mirror-at-risk': 'has trouble with a mirror',
   'mirror-missing': 'lacks its mirror',
+  'mirror-set-aside': 'has the disk of a former mirror',
 
   'backup-none': 'has data without a backup',
   'backup-gap': 'has data that backups leave out',

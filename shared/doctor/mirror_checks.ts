@@ -1,7 +1,9 @@
 // Judges the mirrors: those that would not save their volumes now, and labels that have not got theirs. Pure.
 import { namesText } from '../formats/amount_text.ts';
+import { binarySize } from '../formats/units.ts';
 import type { DataCopy } from '../protocol/data.ts';
-import type { ListedMirror } from '../protocol/mirrors.ts';
+import type { ListedAsideDisk, ListedMirror } from '../protocol/mirrors.ts';
+import { shellWord } from '../text.ts';
 import type { Finding } from './finding.ts';
 
 export function checkMirrors(
@@ -9,6 +11,19 @@ export function checkMirrors(
   copies: readonly DataCopy[],
 ): readonly Finding[] {
   return [...mirrors.flatMap(atRisk), ...copies.flatMap(unmirrored)];
+}
+
+export function asideFinding({ hostname, path, names, bytes }: ListedAsideDisk): Finding {
+  const disk = names.length === 0 ? 'a mirrored disk' : `the mirrored disk of ${namesText(names)}`;
+  return {
+    kind: 'mirror-set-aside',
+    severity: 'note',
+    check: 'mirrors',
+    node: hostname,
+    aspect: path,
+    problem: `${hostname} has set ${disk} aside, and it takes ${binarySize(bytes)}. It may have writes that exist nowhere else. Delete its folder when you have saved what you need.`,
+    command: `ls -lsh ${shellWord(path)}`,
+  };
 }
 
 function atRisk({ id, names, isServing, risk }: ListedMirror): readonly Finding[] {

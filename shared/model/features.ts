@@ -82,6 +82,8 @@ const FEATURES = [
   'data-rules',
   // The leader's list of findings, and what it rests on: answers of sites, checked backups, and every disk with data.
   'findings',
+  // A node that lists it gets the images for a mirror that it keeps, when the leader says so.
+  'mirror-images',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -1,7 +1,7 @@
 // Where the cluster's data is, as operators see and change it.
 import type { Id } from '../model/meta.ts';
 import type { DataMove, MoveProgress } from '../model/volumes/data_move.ts';
-import type { MirrorFacts } from './mirrors.ts';
+import type { ListedAsideDisk, MirrorFacts } from './mirrors.ts';
 import type { CallContext } from './peer.ts';
 
 /** One thing that a person can do about data. */
@@ -58,6 +58,8 @@ export interface DataList {
   readonly copies: readonly DataCopy[];
   /** How many more a large cluster has. Copies without a record are omitted first. */
   readonly omitted: number;
+  /** The disks of former mirrors. Absent if there is none. */
+  readonly setAside?: readonly ListedAsideDisk[];
 }
 
 export interface ListDataRequest {

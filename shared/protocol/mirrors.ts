@@ -84,6 +84,44 @@ export interface NodeDisks {
   readonly disks: readonly DiskReport[];
   /** Room for further disks. */
   readonly freeBytes: number;
+  /** Absent from a node of 1.2.0. */
+  readonly host?: MirrorHost;
+}
+
+export interface MirrorHost {
+  readonly bans: readonly ModuleBan[];
+  /** The release of the kernel that its next boot is likely to take, if that lacks DRBD. Otherwise empty. */
+  readonly kernelWithoutDrbd: string;
+  readonly setAside: readonly AsideDisk[];
+}
+
+/** A file of modprobe.d that keeps a module from loading. */
+export interface ModuleBan {
+  readonly module: string;
+  readonly file: string;
+}
+
+export interface AsideDisk {
+  /** Of its folder. */
+  readonly path: string;
+  /** Of its volumes. Empty for the rest of a disk whose deletion was interrupted. */
+  readonly names: readonly string[];
+  /** The room that it takes. */
+  readonly bytes: number;
+}
+
+export interface ListedAsideDisk extends AsideDisk {
+  readonly hostname: string;
+}
+
+/** An image that the second node needs after a failover. All but the name may be empty. */
+export interface MirrorImage {
+  readonly name: string;
+  /** These three are of its pin. */
+  readonly pinnedId: string;
+  readonly likeness: string;
+  readonly architecture: string;
+  readonly registryAuth: string;
 }
 
 export interface Conversion {

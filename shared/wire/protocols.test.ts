@@ -1,7 +1,7 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { listedMirror, mirrorFacts } from '../../test/support/arbitraries/mirrors.ts';
+import { asideDisk, listedMirror, mirrorFacts } from '../../test/support/arbitraries/mirrors.ts';
 import * as model from '../../test/support/arbitraries/objects.ts';
 import * as protocol from '../../test/support/arbitraries/protocols.ts';
 import { listedTask } from '../../test/support/arbitraries/siblings.ts';
@@ -171,7 +171,13 @@ const control: Cases<typeof controlMethods> = {
   promoteService: [reference, done],
   cancelRebalance: [reference, done],
   removeService: [reference, done],
-  listData: [record({ node: values.text }), record({ copies: list(dataCopy), omitted: fc.nat() })],
+  listData: [
+    record({ node: values.text }),
+    fc.oneof(
+      record({ copies: list(dataCopy), omitted: fc.nat() }),
+      record({ copies: list(dataCopy), omitted: fc.nat(), setAside: asideDisk.map((one) => [one]) }),
+    ),
+  ],
   moveData: [
     fc.record(
       { name: values.text, from: values.text, to: values.text, drainMs: fc.nat(), author: values.text },

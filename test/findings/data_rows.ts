@@ -6,6 +6,7 @@ import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import type { Mount } from '../../shared/model/container.ts';
 import { MIB, MIRROR_LABEL, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import { PAUSED_FOR_BACKUP } from '../../shared/model/task.ts';
+import type { AsideDisk } from '../../shared/protocol/mirrors.ts';
 import { commandsIn, using } from '../loops/data_scene.ts';
 import { containerSpec, NO_META, taskSpec } from '../support/objects.ts';
 import type { Row, Rows } from './row.ts';
@@ -23,6 +24,11 @@ async function database(scene: WatchedScene): Promise<void> {
     [],
   );
   await scene.pass();
+}
+
+function setAside({ volumes }: WatchedScene, disks: readonly AsideDisk[]): void {
+  const host = { bans: [], kernelWithoutDrbd: '', setAside: disks };
+  volumes.mirrors.take('n2', [], { disks: [], freeBytes: 0, host });
 }
 
 async function savedDatabase(scene: WatchedScene): Promise<void> {
@@ -139,6 +145,12 @@ export const DATA_ROWS: Rows = {
     title: 'warning: data data lacks its mirror',
     command: LIST,
     mend: (scene) => scene.change('db', mounting({})),
+  },
+  'mirror-set-aside': {
+    provoke: (scene) => setAside(scene, [{ path: '/m/a.aside-1', names: ['data'], bytes: 128 * MIB }]),
+    title: 'note: node n2 has the disk of a former mirror',
+    command: 'ls -lsh /m/a.aside-1',
+    mend: (scene) => setAside(scene, []),
   },
   'backup-none': {
     provoke: database,

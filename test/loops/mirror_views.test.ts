@@ -1,11 +1,13 @@
 // What people see of a mirror, and what skein advises them: the real control API and loops. Its record and the reports of
 // its nodes are put in by hand.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { clusterFindings } from '../../manager/watch/findings/cluster_findings.ts';
 import { sightingsOf } from '../../manager/watch/alerts/sightings.ts';
 import { siteOf } from '../../manager/data/homes/whereabouts.ts';
 import { mirrorMetrics } from '../../manager/watch/metrics/mirror_metrics.ts';
 import { handOver } from '../../manager/data/mirrors/hand_over.ts';
+import { MirrorImages } from '../../manager/images/mirror_images.ts';
+import { silentLogger } from '../../shared/log.ts';
 import { learned } from '../../manager/data/mirrors/learn.ts';
 import { nextRecord } from '../../manager/data/mirrors/next_record.ts';
 import { seededRandom } from '../../shared/random.ts';
@@ -18,7 +20,7 @@ import { withMirrors } from '../../manager/rollouts/mirror_wait.ts';
 import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import { linkIdOf } from '../../shared/mirror_link.ts';
-import type { DiskReport } from '../../shared/protocol/mirrors.ts';
+import type { DiskReport, MirrorHost, MirrorImage } from '../../shared/protocol/mirrors.ts';
 import { diskReport } from '../support/mirrored_disks.ts';
 import { taskSpec } from '../support/objects.ts';
 import { checkUsage, commandsIn, DataScene, using } from './data_scene.ts';
@@ -34,6 +36,8 @@ const DRBD = [MIRROR_PLUGIN.kernel, MIRROR_PLUGIN.programs].map((name) => ({
 const BEHIND = { state: 'alone', wasCurrent: false, behindSince: 5_000 } as const;
 const CUT = { link: 'cut', isPeerPrimary: false } as const;
 const REBOOTED = { ...CUT, disk: 'sound', isPrimary: false, isOpen: false } as const;
+const SOUND_HOST = { bans: [], kernelWithoutDrbd: '', setAside: [] };
+const banOf = (module: string) => ({ bans: [{ module, file: '/etc/modprobe.d/x.conf' }] });
 const REQUEST = { name: 'data', from: '', node: '', isEnd: false, isForced: false, author: 'ann' };
 
 let scene: DataScene;
@@ -83,7 +87,7 @@ function mirrored(over: Partial<Mirror> = {}): Promise<void> {
   });
 }
 
-function report(nodeId: string, over: Partial<DiskReport> = {}): void {
+function report(nodeId: string, over: Partial<DiskReport> = {}, host: Partial<MirrorHost> = {}): void {
   const { id, epoch, number, names, sizeBytes, copy, home } = record();
   const isHome = nodeId === home.nodeId;
   const disk: DiskReport = {
@@ -115,7 +119,11 @@ function report(nodeId: string, over: Partial<DiskReport> = {}): void {
     hangs: false,
     ...over,
   };
-  scene.volumes.mirrors.take(nodeId, [], { disks: [disk], freeBytes: 100 * SIZE });
+  scene.volumes.mirrors.take(nodeId, [], {
+    disks: [disk],
+    freeBytes: 100 * SIZE,
+    host: { ...SOUND_HOST, ...host },
+  });
 }
 
 function failOver(): Promise<void> {
@@ -329,6 +337,64 @@ describe('the doctor', () => {
     await scene.setNode('n2', { state: 'down' });
     report('n1', CUT);
     expect((await judged()).alerts).toMatchObject([{ group: { kind: 'node', name: 'n2' } }]);
+  });
+});
+
+describe('the readiness of the nodes', () => {
+  const problems = async (host: Partial<MirrorHost> = {}) => {
+    report('n1');
+    report('n2', {}, host);
+    return (await judged()).findings.map(({ severity, problem }) => `${severity}: ${problem}`);
+  };
+
+  it.each([
+    [{ kernelWithoutDrbd: '6.8.0-10' }, /^warning.*n2, 6.8.0-10, has no DRBD.*linux-image-generic/],
+    [banOf('esp4'), /^warning.*x.conf on n2 forbids the module esp4/],
+    [banOf('esp6'), /^$/],
+  ])('is judged by %j', async (host, expected) => {
+    await mirrored();
+    expect((await problems(host)).join()).toMatch(expected);
+  });
+
+  it('keeps a new mirror from a node that forbids a module', async () => {
+    scene.volumes.mirrors.take('n2', [], {
+      disks: [],
+      freeBytes: 9 * SIZE,
+      host: { ...SOUND_HOST, ...banOf('esp4') },
+    });
+    const request = { ...REQUEST, sizeBytes: SIZE };
+    await expect(scene.api.changeMirror({ ...request, node: 'n2' }, CONTEXT)).rejects.toThrow(
+      'forbids the module esp4',
+    );
+    await scene.api.changeMirror(request, CONTEXT);
+    expect([...scene.store.view.all('mirror')]).toMatchObject([{ mirror: { nodeId: 'n3' } }]);
+  });
+
+  it('includes the image, which the second node gets ahead, also after an update', async () => {
+    const { store, clock, volumes } = scene;
+    const asked: string[] = [];
+    let isReachable = true;
+    const fetch = async (nodeId: string, { name }: MirrorImage) => {
+      asked.push(`${nodeId} ${name}`);
+      return isReachable || Promise.reject(new Error('the registry does not answer'));
+    };
+    const images = new MirrorImages({ store, clock, log: silentLogger, reports: volumes.mirrors, fetch });
+    await images.start();
+    onTestFinished(() => images.stop());
+    await scene.create('web', {});
+    await mirrored();
+    await scene.pass();
+    const { task } = scene.service('db').spec;
+    expect([asked, await problems()]).toEqual([[`n2 ${task.container.image}`], []]);
+    isReachable = false;
+    await scene.change('db', { task: { ...task, container: { ...task.container, image: 'db:2' } } });
+    await scene.pass();
+    expect(await problems()).toEqual([
+      expect.stringMatching(/^warning.*n2 lacks the image db:2: the registry/),
+    ]);
+    isReachable = true;
+    await clock.advance(70_000);
+    expect(await problems()).toEqual([]);
   });
 });
 

@@ -28,7 +28,7 @@ const SIZES_MS = MEASURE_MS + 3_000;
 export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: VolumeBackend): void {
   app.get('/skein/volumes', async (request, reply) => {
     const [control, context, query] = [node.control(), callContext(reply), new Query(request)];
-    const { copies, omitted } = await control
+    const { copies, omitted, setAside } = await control
       .listData({ node: query.string('node') }, context)
       .catch(nameOldLeader("listing the cluster's volumes", control, context));
     const measured = query.boolean('size') ? await ownCopies(copies, control, context) : [];
@@ -36,7 +36,16 @@ export function clusterVolumeRoutes(app: FastifyInstance, { node, volumes }: Vol
       { clock: systemClock, limitMs: SIZES_MS, signal: context.signal },
       (signal) => sizesOf(measured, signal),
     );
-    return { Copies: copies.map((copy) => writeCopy(copy, sizes.get(copy))), Omitted: omitted };
+    return {
+      Copies: copies.map((copy) => writeCopy(copy, sizes.get(copy))),
+      Omitted: omitted,
+      SetAside: setAside?.map(({ hostname, path, names, bytes }) => ({
+        Hostname: hostname,
+        Path: path,
+        Names: names,
+        Bytes: bytes,
+      })),
+    };
   });
 
   app.post('/skein/volumes/release', async (request, reply) => {

@@ -1,8 +1,11 @@
 // /skein/mirrors/steps: the leader's calls about the mirrored disks of this node. Only a manager's channel may make them.
 import type { FastifyInstance } from 'fastify';
 import { SkeinError } from '../../../shared/errors.ts';
-import type { MirrorSteps } from '../../../shared/protocol/mirrors.ts';
+import type { MirrorImage, MirrorSteps } from '../../../shared/protocol/mirrors.ts';
 import { mirrorSteps, readOrders } from '../../../shared/wire/methods/mirror_steps.ts';
+import type { EnsureOptions } from '../../../worker/image/api.ts';
+import type { ClusterImages } from '../../../worker/image/cluster/cluster_images.ts';
+import { parseRegistryAuth } from '../../../worker/image/registry_auth.ts';
 import { badVolume } from '../../../worker/volume/errors.ts';
 import { VOLUME_NAME } from '../../../worker/volume/volume_records.ts';
 import { isFromManager } from '../client_name.ts';
@@ -12,6 +15,7 @@ const CONVERSIONS = { measure: 'measure', insert: 'putIn', extract: 'takeOut' } 
 
 export interface MirrorStepBackend {
   readonly mirrorSteps: () => Promise<MirrorSteps>;
+  readonly clusterImages: ClusterImages;
 }
 
 export function mirrorStepRoutes(app: FastifyInstance, backend: MirrorStepBackend): void {
@@ -25,6 +29,11 @@ export function mirrorStepRoutes(app: FastifyInstance, backend: MirrorStepBacken
     }
     const [json, { signal }] = [body(request, 'Step'), callContext(reply)];
     const step = json.word('step', mirrorSteps.methods);
+    if (step === 'fetch') {
+      const image = mirrorSteps.readRequest(step, json);
+      await backend.clusterImages.forAgent.ensure(image.name, ensureOptions(image, signal));
+      return {};
+    }
     const steps = await backend.mirrorSteps();
     if (step === 'sync') {
       return steps.sync(readOrders(json), signal);
@@ -36,4 +45,14 @@ export function mirrorStepRoutes(app: FastifyInstance, backend: MirrorStepBacken
     await steps[CONVERSIONS[step]](conversion, signal);
     return {};
   });
+}
+
+function ensureOptions(image: MirrorImage, signal: AbortSignal): EnsureOptions {
+  const { pinnedId: id, likeness, architecture, registryAuth } = image;
+  const auth = registryAuth === '' ? undefined : parseRegistryAuth(registryAuth);
+  return {
+    signal,
+    ...(id !== '' && { pin: { id, likeness, architecture, nodeId: '', namedAt: 0 } }),
+    ...(auth !== undefined && { auth }),
+  };
 }

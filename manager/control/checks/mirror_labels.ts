@@ -49,7 +49,8 @@ export function mirrorLabelChecks(
         const records = view.byName('mirror', mount.source);
         return records.length > 0
           ? records.flatMap(endsOf).map(lackOfRoom).find(Boolean)
-          : (clusterProblem(view) ?? nodesProblem(view, task.placement?.constraints ?? [], lackOfRoom));
+          : (clusterProblem(view) ??
+              nodesProblem(view, task.placement?.constraints ?? [], lackOfRoom, reports));
       }),
       text,
       precondition,

@@ -10,7 +10,7 @@ import { isSuperseded, outlivesNode, recordOf } from '../homes/spares.ts';
 /** So that the list fits into one message. */
 const MAX_ADVISED = 500;
 
-export function* withAdvice(sources: AdviceSources, { copies, omitted }: DataList): Sliced<DataList> {
+export function* withAdvice(sources: AdviceSources, list: DataList): Sliced<DataList> {
   let advised = 0;
   const advise = (copy: DataCopy): DataCopy => {
     const record = recordOf(sources.view, copy.name, copy);
@@ -25,7 +25,7 @@ export function* withAdvice(sources: AdviceSources, { copies, omitted }: DataLis
       ...(outlivesNode(sources, record) && { outlivesNode: true }),
     };
   };
-  return { copies: yield* mapped(copies, advise), omitted };
+  return { ...list, copies: yield* mapped(list.copies, advise) };
 }
 
 function waysFor(

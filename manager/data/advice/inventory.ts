@@ -7,6 +7,7 @@ import { isTerminal, type Task } from '../../../shared/model/task.ts';
 import type { Mirror } from '../../../shared/model/volumes/mirror.ts';
 import type { Copy } from '../../../shared/model/volumes/volume.ts';
 import type { DataCopy, DataList } from '../../../shared/protocol/data.ts';
+import type { ListedAsideDisk } from '../../../shared/protocol/mirrors.ts';
 import { dataUses, sourceOf } from '../../../shared/task_data.ts';
 import { absence } from '../../../shared/task_volumes.ts';
 import type { ReadView } from '../../store/api.ts';
@@ -66,7 +67,19 @@ export function* inventory(sources: HomeSources, only: Id | undefined): Sliced<D
       }),
     };
   });
-  return { copies, omitted };
+  const setAside = disksSetAside(sources, only);
+  return { copies, omitted, ...(setAside.length > 0 && { setAside }) };
+}
+
+function disksSetAside({ view, places }: HomeSources, only: Id | undefined): readonly ListedAsideDisk[] {
+  return (only === undefined ? Array.from(view.all('node'), ({ id }) => id) : [only])
+    .flatMap((nodeId) =>
+      (places.mirrors.host(nodeId)?.setAside ?? []).map((disk) => ({
+        ...disk,
+        hostname: siteOf(view, nodeId).hostname,
+      })),
+    )
+    .slice(0, MAX_NAMES);
 }
 
 function* sharingByName(sources: HomeSources): Sliced<Map<string, readonly string[]>> {

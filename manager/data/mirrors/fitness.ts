@@ -48,9 +48,13 @@ export function nodesProblem(
   view: ReadView,
   constraints: readonly string[],
   lackOfRoom: (site: Site) => string | undefined,
+  reports: MirrorReports | undefined,
 ): string | undefined {
   const allowed = [...view.all('node')].filter(({ id }) => allows(view, constraints, siteOf(view, id)));
-  const problems = allowed.map((node) => drbdProblem(node) ?? lackOfRoom(siteOf(view, node.id)));
+  const problems = allowed.map(
+    (node) =>
+      drbdProblem(node) ?? (reports && banProblem(reports, node)) ?? lackOfRoom(siteOf(view, node.id)),
+  );
   if (allowed.length < 2) {
     return 'the constraints of its service allow no second node: widen them';
   }
@@ -66,7 +70,24 @@ export function diskProblem({ view, places }: HomeSources, site: Site, bytes: nu
   if (node.status.state === 'down') {
     return `${site.hostname} is down: bring it back, or choose another node`;
   }
-  return drbdProblem(node) ?? roomProblem(places.mirrors, site, bytes);
+  return drbdProblem(node) ?? banProblem(places.mirrors, node) ?? roomProblem(places.mirrors, site, bytes);
+}
+
+/** It counts also while the module is still loaded, because the next boot ends that. */
+export function banProblem(reports: MirrorReports, node: Node): string | undefined {
+  const unused = (node.vtepAddress ?? node.status.address).includes(':') ? 'esp4' : 'esp6';
+  const ban = reports.host(node.id)?.bans.find(({ module }) => module !== unused);
+  return (
+    ban &&
+    `${ban.file} on ${node.description?.hostname ?? node.id} forbids the module ${ban.module}, which a mirror needs: remove that line. If it guards against a flaw of the kernel, update the kernel first`
+  );
+}
+
+export function nextKernelProblem(reports: MirrorReports, { nodeId, hostname }: Site): string | undefined {
+  const release = reports.host(nodeId)?.kernelWithoutDrbd;
+  return release
+    ? `the newest kernel of ${hostname}, ${release}, has no DRBD, so it cannot open the disk after a reboot. On Ubuntu, run \`${GET_KERNEL}\` there first`
+    : undefined;
 }
 
 /** A node that has not told its room yet counts as roomy. */

@@ -1,6 +1,6 @@
 // Carries the leader's calls about mirrors to a node.
 import type { Duplex } from 'node:stream';
-import type { MirrorSteps } from '../../../shared/protocol/mirrors.ts';
+import type { MirrorImage, MirrorSteps } from '../../../shared/protocol/mirrors.ts';
 import {
   MIRROR_STEPS_PATH,
   type MirrorMethods,
@@ -20,4 +20,9 @@ export function mirrorStepsAt(open: () => Duplex): MirrorSteps {
     putIn: convert('insert'),
     takeOut: convert('extract'),
   };
+}
+
+export function fetchMirrorImage(channel: Duplex, image: MirrorImage, signal: AbortSignal): Promise<unknown> {
+  const step: keyof MirrorMethods = 'fetch';
+  return postToNode(channel, MIRROR_STEPS_PATH, { ...image, step }, signal);
 }

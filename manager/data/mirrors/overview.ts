@@ -7,9 +7,9 @@ import { shellWord } from '../../../shared/text.ts';
 import { cargoOf } from '../move_plan/move_plan.ts';
 import type { HomeSources } from '../homes/whereabouts.ts';
 import { hasEveryWrite, PROMOTE_AFTER_MS, serves } from './decide.ts';
-import { chooseMirrorNode, clusterProblem, drbdProblem } from './fitness.ts';
+import { banProblem, chooseMirrorNode, clusterProblem, drbdProblem, nextKernelProblem } from './fitness.ts';
 import { handOverProblem } from './hand_over.ts';
-import { isHeld, openChangeOf } from '../homes/mirror_records.ts';
+import { endsOf, isHeld, openChangeOf } from '../homes/mirror_records.ts';
 
 /** A copy that has not advanced for so long is a fault. */
 const STALL_MS = 120_000;
@@ -135,7 +135,7 @@ function riskOf(on: Seen): MirrorRisk | undefined {
   }
   return changing !== undefined && change?.mirror.phase !== 'syncing'
     ? changing
-    : (linkRisk(on) ?? copyRisk(on));
+    : (linkRisk(on) ?? copyRisk(on) ?? readinessRisk(on));
 }
 
 /** A node may return from a reboot without DRBD. The error of its next step would not name the remedy. */
@@ -227,7 +227,7 @@ function linkRisk(on: Seen): MirrorRisk | undefined {
     );
   }
   if (other.problem) {
-    return lasting(`its second node ${mirror.hostname} reports an error: ${other.problem}`);
+    return lasting(banOf(on) ?? `its second node ${mirror.hostname} reports an error: ${other.problem}`);
   }
   if (other.disk === 'failed') {
     return lasting(
@@ -237,7 +237,8 @@ function linkRisk(on: Seen): MirrorRisk | undefined {
   return own?.link === 'connected'
     ? undefined
     : lasting(
-        `${home.hostname} and ${mirror.hostname} have no link. If that lasts, let ESP (IP protocol 50) and TCP port ${FIRST_MIRROR_PORT + record.number} pass between them`,
+        banOf(on) ??
+          `${home.hostname} and ${mirror.hostname} have no link. If that lasts, let ESP (IP protocol 50) and TCP port ${FIRST_MIRROR_PORT + record.number} pass between them`,
       );
 }
 
@@ -258,4 +259,21 @@ function copyRisk({ view, places, record, word, own }: Seen): MirrorRisk | undef
         `${mirror?.hostname} could not take over, because ${obstacle}`,
         isWhole ? SHOW_NODES : `skein volume mirror ${word}`,
       );
+}
+
+/** The mirror is current, but a failover or a reboot would find something missing. */
+function readinessRisk(on: Seen): MirrorRisk | undefined {
+  const { places, record } = on;
+  const image = places.mirrors.imageProblems.get(record.id);
+  const kernels = endsOf(record).map((end) => nextKernelProblem(places.mirrors, end));
+  const text =
+    (image && `its second node ${record.mirror?.hostname} ${image}`) ?? banOf(on) ?? kernels.find(Boolean);
+  return text === undefined ? undefined : lasting(text, SHOW_NODES);
+}
+
+function banOf({ view, places, record }: Seen): string | undefined {
+  return endsOf(record)
+    .map(({ nodeId }) => view.get('node', nodeId))
+    .map((node) => node && banProblem(places.mirrors, node))
+    .find(Boolean);
 }

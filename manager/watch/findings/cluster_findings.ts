@@ -7,7 +7,7 @@ import { grantsAmong } from '../../../shared/model/access.ts';
 import type { Finding } from '../../../shared/doctor/finding.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import type { ControlService } from '../../../shared/protocol/control.ts';
-import type { DataCopy } from '../../../shared/protocol/data.ts';
+import type { DataCopy, DataList } from '../../../shared/protocol/data.ts';
 import type { LoneImage } from '../../../shared/protocol/images.ts';
 import { withAdvice } from '../../data/advice/advised_copies.ts';
 import { inventory } from '../../data/advice/inventory.ts';
@@ -43,7 +43,7 @@ export async function clusterFindings(
   answeringNodeId?: Id,
 ): Promise<ClusterFindings> {
   const { store, clock, volumes, loneImages } = dependencies;
-  const { copies, mirrors } = await reportedData(dependencies, signal);
+  const { copies, mirrors, setAside } = await reportedData(dependencies, signal);
   const domains = await inSlices(clock, listDomains(store.view, store.timeOfDay()), signal);
   const services = [...store.view.all('service')];
   const withNote = dataNoter(store.view, volumes, store.now());
@@ -63,6 +63,7 @@ export async function clusterFindings(
     releases: allReleases(view),
     loneImages: lone,
     mirrors,
+    setAside,
     channels: channelViews(view),
     grants: grantsAmong(view.all('access')),
   };
@@ -75,13 +76,14 @@ async function reportedData(
 ) {
   if (leader !== undefined) {
     const context = { peer: { kind: 'local' }, signal } as const;
-    const { copies } = await leader.listData({ node: '' }, context).catch(orNone({ copies: [] }));
-    return { copies, mirrors: await leader.listMirrors(context).catch(orNone([])) };
+    const none: DataList = { copies: [], omitted: 0 };
+    const { copies, setAside } = await leader.listData({ node: '' }, context).catch(orNone(none));
+    return { copies, setAside, mirrors: await leader.listMirrors(context).catch(orNone([])) };
   }
   const sources = { view: store.view, places: volumes, now: store.now() };
   const found = await inSlices(clock, inventory(sources, undefined), signal);
-  const { copies } = await inSlices(clock, withAdvice(sources, found), signal);
-  return { copies, mirrors: listMirrors({ view: store.view, places: volumes }) };
+  const { copies, setAside } = await inSlices(clock, withAdvice(sources, found), signal);
+  return { copies, setAside, mirrors: listMirrors({ view: store.view, places: volumes }) };
 }
 
 /** The list merges faults with equal texts. Texts change, so a merged fault has no stable identity. */

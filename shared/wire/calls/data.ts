@@ -73,7 +73,8 @@ export const dataHomes = bytesCodec(
 
 export const dataList = bytesCodec(
   messages.message('DataList'),
-  ({ copies, omitted }: DataList) => ({
+  ({ copies, omitted, setAside = [] }: DataList) => ({
+    setAside,
     copies: copies.map(({ beganAt, ...copy }) => ({
       ...copy,
       beganAtUs: beganAt === undefined ? undefined : encodeTime(beganAt),
@@ -90,7 +91,15 @@ export const dataList = bytesCodec(
     })),
     omitted,
   }),
-  ({ copies, omitted }): DataList => ({
+  ({ copies, omitted, setAside }): DataList => ({
+    ...(setAside.length > 0 && {
+      setAside: setAside.map(({ hostname, path, names, bytes }) => ({
+        hostname,
+        path,
+        names,
+        bytes: integer(bytes, 'ListedAsideDisk.bytes'),
+      })),
+    }),
     copies: copies.map((copy) => ({
       name: copy.name,
       nodeId: copy.nodeId,

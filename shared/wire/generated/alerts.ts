@@ -117,6 +117,7 @@ import type { ListServicesRequest as _skein_v1_ListServicesRequest, ListServices
 import type { ListServicesResponse as _skein_v1_ListServicesResponse, ListServicesResponse__Output as _skein_v1_ListServicesResponse__Output } from './skein/v1/ListServicesResponse.ts';
 import type { ListTasksRequest as _skein_v1_ListTasksRequest, ListTasksRequest__Output as _skein_v1_ListTasksRequest__Output } from './skein/v1/ListTasksRequest.ts';
 import type { ListTasksResponse as _skein_v1_ListTasksResponse, ListTasksResponse__Output as _skein_v1_ListTasksResponse__Output } from './skein/v1/ListTasksResponse.ts';
+import type { ListedAsideDisk as _skein_v1_ListedAsideDisk, ListedAsideDisk__Output as _skein_v1_ListedAsideDisk__Output } from './skein/v1/ListedAsideDisk.ts';
 import type { ListedMirror as _skein_v1_ListedMirror, ListedMirror__Output as _skein_v1_ListedMirror__Output } from './skein/v1/ListedMirror.ts';
 import type { ListedMove as _skein_v1_ListedMove, ListedMove__Output as _skein_v1_ListedMove__Output } from './skein/v1/ListedMove.ts';
 import type { ListedService as _skein_v1_ListedService, ListedService__Output as _skein_v1_ListedService__Output } from './skein/v1/ListedService.ts';
@@ -390,6 +391,7 @@ export interface ProtoGrpcType {
       ListServicesResponse: MessageTypeDefinition<_skein_v1_ListServicesResponse, _skein_v1_ListServicesResponse__Output>
       ListTasksRequest: MessageTypeDefinition<_skein_v1_ListTasksRequest, _skein_v1_ListTasksRequest__Output>
       ListTasksResponse: MessageTypeDefinition<_skein_v1_ListTasksResponse, _skein_v1_ListTasksResponse__Output>
+      ListedAsideDisk: MessageTypeDefinition<_skein_v1_ListedAsideDisk, _skein_v1_ListedAsideDisk__Output>
       ListedMirror: MessageTypeDefinition<_skein_v1_ListedMirror, _skein_v1_ListedMirror__Output>
       ListedMove: MessageTypeDefinition<_skein_v1_ListedMove, _skein_v1_ListedMove__Output>
       ListedService: MessageTypeDefinition<_skein_v1_ListedService, _skein_v1_ListedService__Output>

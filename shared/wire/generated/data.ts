@@ -87,6 +87,7 @@ import type { JobRun as _skein_v1_JobRun, JobRun__Output as _skein_v1_JobRun__Ou
 import type { JoinTokens as _skein_v1_JoinTokens, JoinTokens__Output as _skein_v1_JoinTokens__Output } from './skein/v1/JoinTokens.ts';
 import type { LastUse as _skein_v1_LastUse, LastUse__Output as _skein_v1_LastUse__Output } from './skein/v1/LastUse.ts';
 import type { ListDataRequest as _skein_v1_ListDataRequest, ListDataRequest__Output as _skein_v1_ListDataRequest__Output } from './skein/v1/ListDataRequest.ts';
+import type { ListedAsideDisk as _skein_v1_ListedAsideDisk, ListedAsideDisk__Output as _skein_v1_ListedAsideDisk__Output } from './skein/v1/ListedAsideDisk.ts';
 import type { ListedMirror as _skein_v1_ListedMirror, ListedMirror__Output as _skein_v1_ListedMirror__Output } from './skein/v1/ListedMirror.ts';
 import type { ListedMove as _skein_v1_ListedMove, ListedMove__Output as _skein_v1_ListedMove__Output } from './skein/v1/ListedMove.ts';
 import type { LogDriver as _skein_v1_LogDriver, LogDriver__Output as _skein_v1_LogDriver__Output } from './skein/v1/LogDriver.ts';
@@ -294,6 +295,7 @@ export interface ProtoGrpcType {
       JoinTokens: MessageTypeDefinition<_skein_v1_JoinTokens, _skein_v1_JoinTokens__Output>
       LastUse: MessageTypeDefinition<_skein_v1_LastUse, _skein_v1_LastUse__Output>
       ListDataRequest: MessageTypeDefinition<_skein_v1_ListDataRequest, _skein_v1_ListDataRequest__Output>
+      ListedAsideDisk: MessageTypeDefinition<_skein_v1_ListedAsideDisk, _skein_v1_ListedAsideDisk__Output>
       ListedMirror: MessageTypeDefinition<_skein_v1_ListedMirror, _skein_v1_ListedMirror__Output>
       ListedMove: MessageTypeDefinition<_skein_v1_ListedMove, _skein_v1_ListedMove__Output>
       LogDriver: MessageTypeDefinition<_skein_v1_LogDriver, _skein_v1_LogDriver__Output>

@@ -21,6 +21,7 @@ import type { Alerting as _skein_v1_Alerting, Alerting__Output as _skein_v1_Aler
 import type { Allowance as _skein_v1_Allowance, Allowance__Output as _skein_v1_Allowance__Output } from './skein/v1/Allowance.ts';
 import type { Annotations as _skein_v1_Annotations, Annotations__Output as _skein_v1_Annotations__Output } from './skein/v1/Annotations.ts';
 import type { AppArmorOptions as _skein_v1_AppArmorOptions, AppArmorOptions__Output as _skein_v1_AppArmorOptions__Output } from './skein/v1/AppArmorOptions.ts';
+import type { AsideDisk as _skein_v1_AsideDisk, AsideDisk__Output as _skein_v1_AsideDisk__Output } from './skein/v1/AsideDisk.ts';
 import type { AttachmentClaim as _skein_v1_AttachmentClaim, AttachmentClaim__Output as _skein_v1_AttachmentClaim__Output } from './skein/v1/AttachmentClaim.ts';
 import type { AutoscaleChange as _skein_v1_AutoscaleChange, AutoscaleChange__Output as _skein_v1_AutoscaleChange__Output } from './skein/v1/AutoscaleChange.ts';
 import type { AutoscaleStatus as _skein_v1_AutoscaleStatus, AutoscaleStatus__Output as _skein_v1_AutoscaleStatus__Output } from './skein/v1/AutoscaleStatus.ts';
@@ -88,9 +89,12 @@ import type { ManagerStatus as _skein_v1_ManagerStatus, ManagerStatus__Output as
 import type { Meta as _skein_v1_Meta, Meta__Output as _skein_v1_Meta__Output } from './skein/v1/Meta.ts';
 import type { Mirror as _skein_v1_Mirror, Mirror__Output as _skein_v1_Mirror__Output } from './skein/v1/Mirror.ts';
 import type { MirrorConversion as _skein_v1_MirrorConversion, MirrorConversion__Output as _skein_v1_MirrorConversion__Output } from './skein/v1/MirrorConversion.ts';
+import type { MirrorHost as _skein_v1_MirrorHost, MirrorHost__Output as _skein_v1_MirrorHost__Output } from './skein/v1/MirrorHost.ts';
+import type { MirrorImage as _skein_v1_MirrorImage, MirrorImage__Output as _skein_v1_MirrorImage__Output } from './skein/v1/MirrorImage.ts';
 import type { MirrorNode as _skein_v1_MirrorNode, MirrorNode__Output as _skein_v1_MirrorNode__Output } from './skein/v1/MirrorNode.ts';
 import type { MirrorStepsClient as _skein_v1_MirrorStepsClient, MirrorStepsDefinition as _skein_v1_MirrorStepsDefinition } from './skein/v1/MirrorSteps.ts';
 import type { MirrorWork as _skein_v1_MirrorWork, MirrorWork__Output as _skein_v1_MirrorWork__Output } from './skein/v1/MirrorWork.ts';
+import type { ModuleBan as _skein_v1_ModuleBan, ModuleBan__Output as _skein_v1_ModuleBan__Output } from './skein/v1/ModuleBan.ts';
 import type { Mount as _skein_v1_Mount, Mount__Output as _skein_v1_Mount__Output } from './skein/v1/Mount.ts';
 import type { Move as _skein_v1_Move, Move__Output as _skein_v1_Move__Output } from './skein/v1/Move.ts';
 import type { MoveWork as _skein_v1_MoveWork, MoveWork__Output as _skein_v1_MoveWork__Output } from './skein/v1/MoveWork.ts';
@@ -207,6 +211,7 @@ export interface ProtoGrpcType {
       Annotations: MessageTypeDefinition<_skein_v1_Annotations, _skein_v1_Annotations__Output>
       AppArmorMode: EnumTypeDefinition
       AppArmorOptions: MessageTypeDefinition<_skein_v1_AppArmorOptions, _skein_v1_AppArmorOptions__Output>
+      AsideDisk: MessageTypeDefinition<_skein_v1_AsideDisk, _skein_v1_AsideDisk__Output>
       AttachmentClaim: MessageTypeDefinition<_skein_v1_AttachmentClaim, _skein_v1_AttachmentClaim__Output>
       AutoscaleChange: MessageTypeDefinition<_skein_v1_AutoscaleChange, _skein_v1_AutoscaleChange__Output>
       AutoscaleStatus: MessageTypeDefinition<_skein_v1_AutoscaleStatus, _skein_v1_AutoscaleStatus__Output>
@@ -280,11 +285,14 @@ export interface ProtoGrpcType {
       Meta: MessageTypeDefinition<_skein_v1_Meta, _skein_v1_Meta__Output>
       Mirror: MessageTypeDefinition<_skein_v1_Mirror, _skein_v1_Mirror__Output>
       MirrorConversion: MessageTypeDefinition<_skein_v1_MirrorConversion, _skein_v1_MirrorConversion__Output>
+      MirrorHost: MessageTypeDefinition<_skein_v1_MirrorHost, _skein_v1_MirrorHost__Output>
+      MirrorImage: MessageTypeDefinition<_skein_v1_MirrorImage, _skein_v1_MirrorImage__Output>
       MirrorNode: MessageTypeDefinition<_skein_v1_MirrorNode, _skein_v1_MirrorNode__Output>
       MirrorPhase: EnumTypeDefinition
       MirrorState: EnumTypeDefinition
       MirrorSteps: SubtypeConstructor<typeof grpc.Client, _skein_v1_MirrorStepsClient> & { service: _skein_v1_MirrorStepsDefinition }
       MirrorWork: MessageTypeDefinition<_skein_v1_MirrorWork, _skein_v1_MirrorWork__Output>
+      ModuleBan: MessageTypeDefinition<_skein_v1_ModuleBan, _skein_v1_ModuleBan__Output>
       Mount: MessageTypeDefinition<_skein_v1_Mount, _skein_v1_Mount__Output>
       MountPropagation: EnumTypeDefinition
       MountType: EnumTypeDefinition

@@ -9,6 +9,7 @@ import {
   type DiskOrder,
   type DiskPlace,
   LINK_STATES,
+  type MirrorHost,
   type NodeDisks,
 } from '../../protocol/mirrors.ts';
 import { malformed } from '../fields.ts';
@@ -18,6 +19,10 @@ import { type JsonMethods, jsonService } from '../json_service.ts';
 /** A group has at most 50 volumes, and a name 255 characters. */
 const MAX_NAMES_LENGTH = 64 * 256;
 const MAX_PROBLEM_LENGTH = 500;
+/** Of each list about a host. The list of the cluster's data must fit into one message. */
+const MAX_LISTED = 8;
+/** Of the volumes of a disk that was set aside. */
+const MAX_NAMED = 4;
 
 export type MirrorMethods = JsonMethods<MirrorStepsDefinition>;
 
@@ -33,9 +38,10 @@ export function readOrders(json: Fields): readonly DiskOrder[] {
 }
 
 export function readDisks(json: Fields): NodeDisks {
-  const { disks, freeBytes } = mirrorSteps.readAnswer('sync', json);
+  const { disks, freeBytes, host } = mirrorSteps.readAnswer('sync', json);
   return {
     freeBytes,
+    ...(host && { host: limitedHost(host) }),
     disks: disks.slice(0, MAX_MIRRORS).map((report) => ({
       ...report,
       ...checkedPlace(report),
@@ -43,6 +49,20 @@ export function readDisks(json: Fields): NodeDisks {
       peerDisk: oneOf(DISK_STATES, report.peerDisk, 'peerDisk'),
       link: oneOf(LINK_STATES, report.link, 'link'),
       problem: report.problem.slice(0, MAX_PROBLEM_LENGTH),
+    })),
+  };
+}
+
+function limitedHost({ bans, kernelWithoutDrbd, setAside }: MirrorHost): MirrorHost {
+  const cut = (text: string) => text.slice(0, MAX_PROBLEM_LENGTH);
+  const largest = setAside.toSorted((a, b) => b.bytes - a.bytes).slice(0, MAX_LISTED);
+  return {
+    bans: bans.slice(0, MAX_LISTED).map(({ module, file }) => ({ module: cut(module), file: cut(file) })),
+    kernelWithoutDrbd: cut(kernelWithoutDrbd),
+    setAside: largest.map(({ path, names, bytes }) => ({
+      path: cut(path),
+      names: names.slice(0, MAX_NAMED).map(cut),
+      bytes,
     })),
   };
 }

@@ -101,7 +101,7 @@ export class MirrorNodes {
       {
         clock,
         log,
-        freeBytes: async () => MIRROR_SIZE.mostBytes,
+        survey: async () => ({ freeBytes: MIRROR_SIZE.mostBytes }),
         partsOf: ({ id }) => {
           const surroundings = { id, node, pause, log: say };
           return { device: new SimDiskDevice(surroundings), files: new SimDiskFiles(surroundings, executor) };

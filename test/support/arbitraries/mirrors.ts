@@ -3,7 +3,12 @@ import fc from 'fast-check';
 import type { Meta } from '../../../shared/model/meta.ts';
 import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
 import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';
-import type { ListedMirror, MirrorFacts, MirrorRisk } from '../../../shared/protocol/mirrors.ts';
+import type {
+  ListedAsideDisk,
+  ListedMirror,
+  MirrorFacts,
+  MirrorRisk,
+} from '../../../shared/protocol/mirrors.ts';
 import { count, id, record, text, texts, time } from './values.ts';
 
 const end = record<MoveEnd>({ nodeId: id, hostname: text });
@@ -69,3 +74,10 @@ export const listedMirror = record<ListedMirror>(
   },
   ['behindSince', 'risk'],
 );
+
+export const asideDisk = record<ListedAsideDisk>({
+  hostname: text,
+  path: text,
+  names: texts,
+  bytes: fc.maxSafeNat(),
+});

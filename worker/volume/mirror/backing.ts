@@ -10,7 +10,7 @@ import type { Run } from './programs.ts';
 
 /** DRBD needs 32 KiB for each GiB. So this serves the largest mirror, and never grows. */
 const META_BYTES = 36 * MIB;
-const SET_ASIDE = '.aside-';
+export const SET_ASIDE = '.aside-';
 const DELETED = '.deleted-';
 /** The type of that file system in statfs(2). */
 const BTRFS = 0x9123_683e;

@@ -25,7 +25,7 @@ export interface MirrorDisksDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly partsOf: (kept: Kept) => { readonly device: DiskDevice; readonly files: DiskFiles };
-  readonly freeBytes: () => Promise<number>;
+  readonly survey: () => Promise<Omit<NodeDisks, 'disks'>>;
 }
 
 export class MirrorDisks implements MirrorSteps {
@@ -33,7 +33,7 @@ export class MirrorDisks implements MirrorSteps {
   private readonly disks = new Map<Id, MirrorDisk>();
   /** The last epoch of each disk that was given up. A late order must not make that disk again. */
   private readonly givenUp = new Map<Id, number>();
-  private freeBytes = 0;
+  private surveyed: Omit<NodeDisks, 'disks'> = { freeBytes: 0 };
 
   /** @param stored what an earlier skeind has kept */
   constructor(dependencies: MirrorDisksDependencies, stored: readonly Kept[]) {
@@ -65,11 +65,13 @@ export class MirrorDisks implements MirrorSteps {
       const reports = disks.map((disk) =>
         hanging.includes(disk) ? disk.briefReport() : this.reportSoon(disk),
       );
-      return { freeBytes: this.freeBytes, disks: await Promise.all(reports) };
+      return { ...this.surveyed, disks: await Promise.all(reports) };
     }
-    const freeBytes = await this.dependencies.freeBytes();
-    this.freeBytes = freeBytes;
-    return { freeBytes, disks: await Promise.all([...this.disks.values()].map((disk) => disk.report())) };
+    this.surveyed = await this.dependencies.survey();
+    return {
+      ...this.surveyed,
+      disks: await Promise.all([...this.disks.values()].map((disk) => disk.report())),
+    };
   }
 
   measure(conversion: Conversion & { readonly isEnd: boolean }, asked: AbortSignal): Promise<void> {

@@ -141,7 +141,7 @@ export class DrbdDevice implements DiskDevice {
       secureLink(homeNamespace(), order);
     } catch (error) {
       throw refusal(
-        `the link cannot be encrypted (${errorMessage(error)}): boot a kernel with ESP, such as Debian's`,
+        `the link cannot be encrypted (${errorMessage(error)}): let /etc/modprobe.d allow the modules esp4 and esp6, or boot a kernel with ESP, such as Debian's`,
       );
     }
     // An earlier release may have attached the disk.

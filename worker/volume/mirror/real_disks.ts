@@ -1,15 +1,22 @@
 // Builds the mirrored disks of this node from its folder `mirrors`, the kernel's DRBD and its volumes.
 import { mkdir, readdir, statfs } from 'node:fs/promises';
+import { release } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../../shared/errors.ts';
+import type { Clock } from '../../../shared/clock.ts';
 import { isId } from '../../../shared/ids.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Id } from '../../../shared/model/meta.ts';
 import { removeDeleted } from './backing.ts';
+import type { MirrorHost } from '../../../shared/protocol/mirrors.ts';
 import { MirrorDisks } from './disks.ts';
 import { DrbdDevice, devicePath } from './drbd_device.ts';
+import { surveyHost } from './host_survey.ts';
 import { readKept } from './kept_file.ts';
 import { VolumeFiles, type VolumeFilesDependencies } from './volume_files.ts';
+
+/** The leader asks each second, and a survey reads some twenty files. */
+const SURVEY_MS = 10_000;
 
 export type RealDisksDependencies = VolumeFilesDependencies & { readonly log: Logger };
 
@@ -38,7 +45,7 @@ export async function openDisks(
     {
       clock,
       log,
-      freeBytes: () => statfs(top).then(({ bavail, bsize }) => bavail * bsize),
+      survey: surveyor(clock, top),
       partsOf: (kept) => {
         const { id, number } = kept;
         const directory = join(top, id);
@@ -56,4 +63,15 @@ export async function openDisks(
     stored.map(({ kept }) => kept),
   );
   return { disks, openFiles };
+}
+
+function surveyor(clock: Clock, directory: string) {
+  let last: { readonly at: number; readonly host: MirrorHost } | undefined;
+  return async () => {
+    if (last === undefined || clock.monotonic() - last.at >= SURVEY_MS) {
+      last = { at: clock.monotonic(), host: await surveyHost({ root: '/', release: release(), directory }) };
+    }
+    const { bavail, bsize } = await statfs(directory);
+    return { freeBytes: bavail * bsize, host: last.host };
+  };
 }
