@@ -112,7 +112,7 @@ export const MIRROR_MUTANTS: readonly Mutant[] = [
   {
     name: 'held writes are abandoned while their writer lives',
     rules: ['one-writer'],
-    seed: 1,
+    seed: 5,
     mirrorSteps: [step('cut-all', 'home')],
     breakIt: () =>
       before<string>(
