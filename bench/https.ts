@@ -133,19 +133,32 @@ async function compareProxies(replica: string): Promise<string> {
     { name: 'skein', port: 443, pids: await proxyPids(), helpers: [skeind] },
     { name: 'HAProxy by hand', port: PORTS.haproxy, pids: [await rivals.haproxy(namespace, replica)] },
     { name: 'Traefik', port: PORTS.traefik, pids: [await rivals.traefik(namespace, replica)] },
-  ].map((proxy) => ({ helpers: [], ...proxy, rates: [] as number[], costs: [] as number[] }));
+  ].map((proxy) => ({
+    helpers: [],
+    ...proxy,
+    rates: [] as number[],
+    costs: [] as number[],
+    helperCosts: [] as number[],
+  }));
   await Promise.all(proxies.map(({ port }) => untilAnswer(HOST, 200, { port })));
   for (let round = 1; round <= Number(values.rounds); round += 1) {
-    for (const { port, pids, helpers, rates, costs } of proxies) {
-      const before = await processorMs([...pids, ...helpers]);
+    for (const { port, pids, helpers, rates, costs, helperCosts } of proxies) {
+      const spent = () => Promise.all([processorMs(pids), processorMs(helpers)]);
+      const before = await spent();
       const { rate, requests } = await load(port);
       rates.push(rate);
-      costs.push((((await processorMs([...pids, ...helpers])) - before) * 1000) / requests);
+      const [own = 0, helped = 0] = (await spent()).map(
+        (ms, at) => ((ms - (before[at] ?? 0)) * 1000) / requests,
+      );
+      costs.push(own + helped);
+      helperCosts.push(helped);
     }
     say(`round ${round}: ${proxies.map(({ rates }) => rates.at(-1)?.toFixed(0)).join(' ')}`);
   }
-  const rows = [['median', 'requests/s', 'skein / this', 'processor µs', 'resident', 'proportional']];
-  for (const { name, pids, rates, costs } of proxies) {
+  const rows = [
+    ['median', 'requests/s', 'skein / this', 'processor µs', 'of skeind', 'resident', 'proportional'],
+  ];
+  for (const { name, pids, rates, costs, helperCosts } of proxies) {
     const ratio = median(rates.map((rate, round) => (proxies[0]?.rates[round] ?? 0) / rate));
     const { rssKib, pssKib } = await sumMemory(pids);
     rows.push([
@@ -153,6 +166,7 @@ async function compareProxies(replica: string): Promise<string> {
       median(rates).toFixed(0),
       ratio.toFixed(2),
       median(costs).toFixed(1),
+      median(helperCosts).toFixed(1),
       mebibytes(rssKib),
       mebibytes(pssKib),
     ]);
