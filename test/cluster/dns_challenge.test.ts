@@ -9,7 +9,8 @@ import { run } from './support/command.ts';
 import { addressOf, clientAddress, lab, logOf, namespaceOf } from './support/lab.ts';
 import { Pebble } from './support/pebble.ts';
 
-const PATIENCE = { timeout: 90_000, interval: 250 };
+/** Two orders may take turns at one record, and each waits 30 seconds for it to spread. */
+const PATIENCE = { timeout: 180_000, interval: 250 };
 const BINDING = { id: 'kid-1', key: Buffer.alloc(32, 0xfb).toString('base64url') };
 const BRANCH = 'pr-12.shop.test';
 
