@@ -1,6 +1,15 @@
 // Restores of single volumes, dumps, the schedule and every kind of target. Only the long run has these tests. Each goes on
 // where the one before ended.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { condaTool } from '../support/conda_tools.ts';
 import {
@@ -167,6 +176,9 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
 
   test('a pause ends at its limit, and failed backups push out no good one', async () => {
     await skein('h1', 'backup set --max-pause 1s');
+    // Files at rest would need no pause.
+    const writer = setInterval(() => utimesSync(fileOf('h2', 'data'), new Date(), new Date()), 100);
+    onTestFinished(() => clearInterval(writer));
     closeGate('h2', 'files');
     expect(await attempt('h1', 'backup now')).toMatch(/^1 .*raise --max-pause/s);
     expect(await skein('h1', 'exec db.1 busybox echo runs')).toBe('runs\n');

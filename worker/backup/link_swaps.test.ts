@@ -8,6 +8,7 @@ import { folderWithMarker, swapCommand, wrapProgram } from '../../test/support/l
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { Restic } from './restic.ts';
 import { saveFiles } from './save_files.ts';
+import { MountPlaces } from './writers.ts';
 
 const SUMMARY = `echo '{"message_type":"summary","snapshot_id":"${'a'.repeat(64)}"}'`;
 
@@ -45,7 +46,7 @@ describe.runIf(process.getuid?.() === 0)('a link that appears during a backup', 
       maxPauseMs: 300_000,
     };
     const work = { signal: new AbortController().signal, onProgress: () => undefined };
-    return saveFiles({ clock, runtime, restic }, backup, work);
+    return saveFiles({ clock, runtime, restic, places: new MountPlaces({ clock }) }, backup, work);
   }
 
   it('does not give restic a file of the host, in either pass', async () => {

@@ -26,7 +26,7 @@ import { RestorePermits } from './restore_permits.ts';
 import { saveFiles } from './save_files.ts';
 import { unnamedVolumes } from './unnamed.ts';
 import { hasReceipt, type RestoreWork, receiptBeside } from './unpack.ts';
-import type { DataPath } from './writers.ts';
+import { type DataPath, MountPlaces } from './writers.ts';
 
 const HOLDER = 'a backup';
 const RESTORER = 'a restore';
@@ -69,12 +69,14 @@ export class NodeBackups {
   readonly permits: RestorePermits;
   private readonly dependencies: NodeBackupsDependencies;
   private readonly folders: ResticFolders;
+  private readonly places: MountPlaces;
   private readonly saves = new WorkQueue();
   private readonly restores = new WorkQueue();
 
   constructor(dependencies: NodeBackupsDependencies, folders: ResticFolders) {
     this.dependencies = dependencies;
     this.folders = folders;
+    this.places = new MountPlaces(dependencies);
     this.permits = new RestorePermits(dependencies.clock);
   }
 
@@ -174,7 +176,7 @@ export class NodeBackups {
       };
       const omitted = { ...(await omittedPaths(order.data, paths)), keyIds: order.keyIds };
       const backup = { data, parent, omitted, draftTags: draftTags(series), nextTags, maxPauseMs };
-      const pausedMs = await saveFiles({ ...this.dependencies, restic }, backup, work);
+      const pausedMs = await saveFiles({ ...this.dependencies, restic, places: this.places }, backup, work);
       return { key, pausedMs };
     } finally {
       await volumes.release(HOLDER);

@@ -53,8 +53,8 @@ export type Source =
   | {
       readonly paths: readonly string[];
       readonly parent: string;
-      /** For a pass beside writers, who remove files. */
-      readonly mayMissFiles?: true;
+      /** For a pass beside writers, who remove files. It is called in place of a failure. */
+      readonly onMissedFiles?: () => void;
       /** For a pass while writers are paused. It fails after so long without progress. */
       readonly stallMs?: number;
       readonly omitted?: Omitted;

@@ -42,7 +42,7 @@ export type Input = (signal: AbortSignal) => AsyncIterable<Uint8Array>;
 export interface Call<T> extends Pick<SpawnRequest, 'view'> {
   readonly signal: AbortSignal;
   readonly input?: Input;
-  readonly mayMissFiles?: true;
+  readonly onMissedFiles?: () => void;
   /** For the whole call. */
   readonly limitMs?: number;
   /** For a time without progress. */
@@ -125,7 +125,9 @@ async function follow<T>({ clock, target }: ResticPlace, child: SpawnedProcess, 
       );
   }
   const exit = Promise.all([child.exited, heard]).then(([{ code }]) => {
-    if (code !== 0 && !(call.mayMissFiles && code === EXIT_MISSED_FILES)) {
+    if (code === EXIT_MISSED_FILES && call.onMissedFiles !== undefined) {
+      call.onMissedFiles();
+    } else if (code !== 0) {
       throw resticFailure(said);
     }
   });

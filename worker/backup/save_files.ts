@@ -1,22 +1,29 @@
 // Saves folders as they are at one moment. A first pass runs beside their writers, and a second one while they are paused.
+// If no file has changed around the first pass, that one is enough.
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
 import { untilAborted } from '../../shared/async/until_aborted.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { isSystemPath } from '../../shared/model/volumes/storage.ts';
 import { withLinklessView } from '../kernel/mounts/linkless.ts';
-import type { MountView } from '../kernel/mounts/mount_namespace.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { runTool } from '../volume/tool.ts';
 import { backupFailed } from './errors.ts';
+import { type Folders, markChanged, restingState, TOOL_MS } from './folder_state.ts';
 import type { Omitted, Restic, Work } from './restic.ts';
-import { STALL_MS, unlessStalled } from './stall.ts';
-import { type DataPath, isWithin, runningOf, withWritersPaused, writersAmong } from './writers.ts';
+import { STALL_MS } from './stall.ts';
+import {
+  type DataPath,
+  isWithin,
+  type MountPlaces,
+  runningOf,
+  withWritersPaused,
+  writersAmong,
+} from './writers.ts';
 
 /** A writer that restarts spoils a pause. */
 const MAX_PAUSES = 3;
 /** Some file systems keep whole seconds. */
 const TIME_STEP_MS = 1_000;
-const TOOL_MS = 3_600_000;
 
 export interface FileBackup {
   readonly data: readonly DataPath[];
@@ -33,12 +40,7 @@ interface Dependencies {
   readonly clock: Clock;
   readonly runtime: ContainerRuntime;
   readonly restic: Restic;
-}
-
-/** The folders of a backup, none inside another, and the mounts with which programs read them. */
-interface Folders {
-  readonly paths: readonly string[];
-  readonly view: MountView | undefined;
+  readonly places: MountPlaces;
 }
 
 /** @returns how long writers were paused, ms */
@@ -55,7 +57,7 @@ export function saveFiles(dependencies: Dependencies, backup: FileBackup, work: 
 }
 
 async function saveTwice(
-  { clock, runtime, restic }: Dependencies,
+  { clock, runtime, restic, places }: Dependencies,
   { data, parent, omitted, draftTags, nextTags, maxPauseMs }: FileBackup,
   folders: Folders,
   work: Work,
@@ -66,16 +68,26 @@ async function saveTwice(
     timeoutMs: TOOL_MS,
     signal: work.signal,
   });
-  const draft = await restic.backup({ ...folders, parent, omitted, mayMissFiles: true }, draftTags, work);
+  const before = await restingState(clock, folders, since, work.signal);
+  let hasMissedFiles = false;
+  const onMissedFiles = () => {
+    hasMissedFiles = true;
+  };
+  const firstTags = before === undefined ? draftTags : nextTags();
+  const draft = await restic.backup({ ...folders, parent, omitted, onMissedFiles }, firstTags, work);
+  const mayBeWhole = before !== undefined && !hasMissedFiles;
+  if (mayBeWhole && before === (await restingState(clock, folders, since, work.signal))) {
+    return 0;
+  }
   const late = () =>
     backupFailed(
       `the second pass took more than ${maxPauseMs / 1_000} s: raise --max-pause, or use a dump command`,
     );
   for (let tries = 0; tries < MAX_PAUSES; tries += 1) {
     const pausedAt = clock.monotonic();
-    const writers = await untilAborted(writersAmong(runningOf(runtime), data), work.signal);
+    const writers = await untilAborted(writersAmong(runningOf(runtime), data, places), work.signal);
     const isStill = await withTimeLimit({ clock, limitMs: maxPauseMs, signal: work.signal, late }, (signal) =>
-      withWritersPaused(runtime, data, { clock, limitMs: maxPauseMs, signal }, async () => {
+      withWritersPaused(runtime, data, { clock, limitMs: maxPauseMs, signal, places }, async () => {
         const onProgress = (text: string) => work.onProgress(`second pass, ${text}`);
         await markChanged(clock, folders, since, signal);
         const source = {
@@ -93,21 +105,4 @@ async function saveTwice(
     }
   }
   throw backupFailed(`a container that writes the data started or stopped in each of ${MAX_PAUSES} tries`);
-}
-
-/**
- * restic skips a file whose size and times are as in the parent. But a second write within one tick of the kernel's clock, or
- * to a mapped page that is still dirty, changes neither. So the files in use get a new access time, and with it a new ctime.
- */
-async function markChanged(
-  clock: Clock,
-  { paths, view }: Folders,
-  since: number,
-  signal: AbortSignal,
-): Promise<void> {
-  const inUse = ['-ignore_readdir_race', '-type', 'f', '-newerct', `@${since / 1_000}`];
-  const command = ['find', ...paths, ...inUse, '-exec', 'touch', '-ach', '{}', '+'] as const;
-  await unlessStalled({ clock, limitMs: STALL_MS, signal }, (own, onStart) =>
-    runTool(clock, command, { timeoutMs: TOOL_MS, signal: own, onStart, view }),
-  );
 }

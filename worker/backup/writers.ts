@@ -8,6 +8,9 @@ import type { HeldContainer } from '../runtime/living_containers.ts';
 import type { ContainerRuntime } from '../runtime/runtime.ts';
 import { STALL_MS, unlessStalled } from './stall.ts';
 
+/** A container keeps the folders that it has mounted, but a person may move the folders around them. */
+const PLACES_KEPT_MS = 60_000;
+
 export interface DataPath {
   /** Without symbolic links. */
   readonly path: string;
@@ -19,16 +22,50 @@ export function isWithin(path: string, folder: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
 }
 
+/** For each mount that a container may write: the ids of its folder and of those around it. */
+type Places = readonly (readonly string[])[];
+
+/** Remembers where containers write. Else each part of a backup would look up all mounts of the node, three times. */
+export class MountPlaces {
+  private readonly clock: Clock;
+  private readonly known = new Map<string, Places>();
+  private begunAt = 0;
+
+  constructor({ clock }: { readonly clock: Clock }) {
+    this.clock = clock;
+  }
+
+  async of(container: ContainerInfo): Promise<Places> {
+    if (this.clock.monotonic() - this.begunAt > PLACES_KEPT_MS) {
+      this.known.clear();
+      this.begunAt = this.clock.monotonic();
+    }
+    // Each start mounts anew.
+    const run = `${container.id} ${container.startedAt}`;
+    const places = this.known.get(run) ?? (await placesOf(container));
+    this.known.set(run, places);
+    return places;
+  }
+}
+
+async function placesOf({ mounts }: ContainerInfo): Promise<Places> {
+  const places: (readonly string[])[] = [];
+  for (const { source } of mounts.filter(({ readOnly }) => !readOnly)) {
+    places.push(await idsUpFrom(await realpath(source).catch(() => source)));
+  }
+  return places;
+}
+
 export async function writersAmong(
   containers: readonly ContainerInfo[],
   data: readonly DataPath[],
+  places: Pick<MountPlaces, 'of'> = { of: placesOf },
 ): Promise<readonly ContainerInfo[]> {
   const writers = new Set<ContainerInfo>();
   const isInside = (inner: readonly string[], [outer = '']: readonly string[]) => inner.includes(outer);
   const targets = await Promise.all(data.map(async (one) => ({ ...one, ids: await idsUpFrom(one.path) })));
   for (const container of containers) {
-    for (const { source } of container.mounts.filter(({ readOnly }) => !readOnly)) {
-      const own = await idsUpFrom(await realpath(source).catch(() => source));
+    for (const own of await places.of(container)) {
       if (targets.some(({ ids, isVolume }) => isInside(own, ids) || (!isVolume && isInside(ids, own)))) {
         writers.add(container);
       }
@@ -56,7 +93,13 @@ export async function withWritersPaused(
     clock,
     limitMs,
     signal,
-  }: { readonly clock: Clock; readonly limitMs: number; readonly signal: AbortSignal },
+    places,
+  }: {
+    readonly clock: Clock;
+    readonly limitMs: number;
+    readonly signal: AbortSignal;
+    readonly places: MountPlaces;
+  },
   work: () => Promise<void>,
 ): Promise<boolean> {
   const held = new Map<string, HeldContainer>();
@@ -64,7 +107,7 @@ export async function withWritersPaused(
   const stopListening = runtime.onExit((id) => ended.push(...[runtime.get(id) ?? []].flat()));
   // A bind of a dead file server never answers, and that must not keep the pause up.
   const among = (containers: readonly ContainerInfo[]) =>
-    unlessStalled({ clock, limitMs: STALL_MS, signal }, () => writersAmong(containers, data));
+    unlessStalled({ clock, limitMs: STALL_MS, signal }, () => writersAmong(containers, data, places));
   try {
     for (const { id } of await among(runningOf(runtime))) {
       held.set(id, await runtime.living.hold(id, limitMs));
