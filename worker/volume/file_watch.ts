@@ -10,11 +10,15 @@ import type { LocalVolume } from './api.ts';
 const LOOK_MS = 1_000;
 /** A new task makes its first files within this time. Until then, "empty" would be outdated before the leader heard it. */
 const FIRST_FILES_MS = 2_000;
+/** A backup causes reports with each part. A volume that had files so recently, and was not used since, is not opened again. */
+const TRUSTED_MS = 60_000;
 
 interface WatchedData {
   readonly name: string;
   readonly path: string;
   readonly isWritten: boolean;
+  /** Changes when a volume is made or used. Empty for a folder, whose uses nobody notes. */
+  readonly use: string;
 }
 
 export interface FileWatchDependencies {
@@ -29,6 +33,7 @@ export class FileWatch {
   /** Undefined: the path cannot be read, or its first task has only just begun. */
   private readonly found = new Map<string, boolean | undefined>();
   private readonly firstWrittenAt = new Map<string, number>();
+  private readonly looks = new Map<string, { readonly use: string; readonly at: number }>();
   private data: readonly WatchedData[] = [];
   private timer: Timer | undefined;
   private isLooking = false;
@@ -49,7 +54,12 @@ export class FileWatch {
     this.follow(
       report
         .filter(({ storage }) => storage === undefined)
-        .map(({ name }) => ({ name, path: paths.get(name) ?? name, isWritten: written.has(name) })),
+        .map(({ name, createdAt, usedAt }) => ({
+          name,
+          path: paths.get(name) ?? name,
+          isWritten: written.has(name),
+          use: paths.has(name) ? `${createdAt} ${usedAt}` : '',
+        })),
     );
     return report.map((told) => {
       const hasFiles = this.found.get(told.name);
@@ -67,8 +77,15 @@ export class FileWatch {
     for (const name of [...this.found.keys()].filter((one) => !names.has(one))) {
       this.found.delete(name);
       this.firstWrittenAt.delete(name);
+      this.looks.delete(name);
     }
-    void this.lookAt(data);
+    void this.lookAt(data.filter((one) => !this.hadFilesJustNow(one)));
+  }
+
+  private hadFilesJustNow({ name, use }: WatchedData): boolean {
+    const look = this.looks.get(name);
+    const isRecent = look !== undefined && this.dependencies.clock.monotonic() - look.at < TRUSTED_MS;
+    return this.found.get(name) === true && isRecent && use !== '' && look.use === use;
   }
 
   private async lookAt(data: readonly WatchedData[]): Promise<void> {
@@ -82,6 +99,7 @@ export class FileWatch {
       const before = this.found.get(name);
       const hasFiles = await this.hasFiles(one);
       this.found.set(name, hasFiles);
+      this.looks.set(name, { use: one.use, at: this.dependencies.clock.monotonic() });
       if (hasFiles !== before) {
         this.dependencies.onChange(isWritten && hasFiles === true);
       }

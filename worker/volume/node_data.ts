@@ -75,7 +75,7 @@ export class NodeData {
         .map((volume) => ({
           ...told(volume, this.storageOf(volume)),
           ...pluginFacts(volume),
-          ...verdictOn((path) => isMountOf(volume, path)),
+          ...verdictOn((path) => isMountOf(volume, path), volume.mountpoint),
           ...unlistedMount(volume, volumes, live),
         })),
     ].slice(0, MAX_TOLD_VOLUMES);

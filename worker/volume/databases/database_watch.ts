@@ -21,6 +21,15 @@ export interface DatabaseWatchDependencies {
   readonly sightings: Sightings;
 }
 
+/**
+ * What the node has seen of a piece of data, which is given by a test for the paths of its mounts.
+ * @param volumeFolder if the test asks for this folder and all below it. That saves a search among all mounts of the node
+ */
+type Verdicts = (
+  has: (path: string) => boolean,
+  volumeFolder?: string,
+) => Pick<NodeVolume, 'isDatabase' | 'server'>;
+
 interface Watched {
   readonly writer: Writer;
   /** The kinds of servers that it has run, each with whether its file was found. */
@@ -63,17 +72,18 @@ export class DatabaseWatch implements Startable {
     return () => this.listeners.delete(listener);
   }
 
-  /** @returns what the node has seen of a piece of data, which is given by a test for the paths of its mounts */
-  async verdicts(): Promise<(has: (path: string) => boolean) => Pick<NodeVolume, 'isDatabase' | 'server'>> {
+  async verdicts(): Promise<Verdicts> {
     const seen = [...(await this.dependencies.sightings.all())];
     const settled = [...this.watched.values()].filter(({ isSettled }) => isSettled);
     const written = settled.flatMap(({ writer }) => writer.folders.map(({ source }) => source));
-    return (has) => {
+    const writtenWithin = new Set(written.flatMap(pathsUpFrom));
+    return (has, volumeFolder) => {
       const [, sighting] = seen.findLast(([path]) => has(path)) ?? [];
       if (sighting !== undefined) {
         return { isDatabase: true, server: sighting.service };
       }
-      return written.some(has) ? { isDatabase: false } : {};
+      const isWritten = volumeFolder === undefined ? written.some(has) : writtenWithin.has(volumeFolder);
+      return isWritten ? { isDatabase: false } : {};
     };
   }
 
@@ -174,4 +184,9 @@ export class DatabaseWatch implements Startable {
       listener();
     }
   }
+}
+
+function pathsUpFrom(path: string): readonly string[] {
+  const end = path.lastIndexOf('/');
+  return end > 0 ? [path, ...pathsUpFrom(path.slice(0, end))] : [path];
 }
