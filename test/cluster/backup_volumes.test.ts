@@ -46,6 +46,12 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
   const write = (text: string) => writeFileSync(fileOf('h2', 'data'), text);
   const states = () => skein('h1', 'backup ls --format {{.State}}');
 
+  /** Files at rest need no pause, and leave no first pass to remove. */
+  function keepWriting(): void {
+    const writer = setInterval(() => utimesSync(fileOf('h2', 'data'), new Date(), new Date()), 100);
+    onTestFinished(() => clearInterval(writer));
+  }
+
   async function expectRoundTrip(name: string, target: string): Promise<void> {
     write(name);
     await skein('h1', `${SET} ${target}`);
@@ -119,6 +125,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     const server = await serve('restic', 8001, ['--append-only']);
     onTestFinished(async () => void (await server.end()));
     await skein('h1', `${SET} rest:http://${clientAddress}:8001/kept`);
+    keepWriting();
     expect(await skein('h1', 'backup now')).toContain('`skein backup set --append-only`');
     await skein('h1', 'backup set --append-only');
     expect(await skein('h1', 'backup now')).not.toContain('not removed');
@@ -176,9 +183,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
 
   test('a pause ends at its limit, and failed backups push out no good one', async () => {
     await skein('h1', 'backup set --max-pause 1s');
-    // Files at rest would need no pause.
-    const writer = setInterval(() => utimesSync(fileOf('h2', 'data'), new Date(), new Date()), 100);
-    onTestFinished(() => clearInterval(writer));
+    keepWriting();
     closeGate('h2', 'files');
     expect(await attempt('h1', 'backup now')).toMatch(/^1 .*raise --max-pause/s);
     expect(await skein('h1', 'exec db.1 busybox echo runs')).toBe('runs\n');
