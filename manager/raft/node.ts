@@ -50,6 +50,8 @@ export class ConsensusNode implements RaftNode {
   private state: 'new' | 'running' | 'stopped' | 'failed' = 'new';
   /** Set when the disk takes no more writes. This member then hands leadership over and fails. */
   private diskFailure: SkeinError | undefined;
+  /** When the write that is out counts as hung, by the monotonic clock. */
+  private writeDueAt = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ConsensusDependencies, options: ConsensusOptions) {
     this.dependencies = dependencies;
@@ -281,7 +283,20 @@ export class ConsensusNode implements RaftNode {
       const now = this.dependencies.clock.monotonic();
       this.proposals.expire(now);
       this.reads.expire(now);
+      if (now >= this.writeDueAt && core.isLeader()) {
+        this.writeDueAt = now + this.options.hungWriteMs;
+        this.leaveHungDisk();
+      }
     });
+  }
+
+  /** A leader applies only what its own disk has. Its heartbeats go on, so no follower would call an election. */
+  private leaveHungDisk(): void {
+    const { log } = this.dependencies;
+    log.warn({}, 'the disk of the raft log does not answer, so this manager hands leadership over');
+    this.changes
+      .transfer(undefined)
+      .catch((error) => log.warn({ error: errorMessage(error) }, 'leadership was not handed over'));
   }
 
   private inform(work: (core: RaftCore) => void): void {
@@ -330,6 +345,7 @@ export class ConsensusNode implements RaftNode {
       this.reads.grant(requestId, index, core.status().applied);
     }
     if (ready.write !== undefined) {
+      this.writeDueAt = this.dependencies.clock.monotonic() + this.options.hungWriteMs;
       this.persister.begin(ready.write);
     }
     if (ready.committed.length > 0) {
@@ -338,6 +354,7 @@ export class ConsensusNode implements RaftNode {
   }
 
   private onWritten(write: Write): void {
+    this.writeDueAt = Number.POSITIVE_INFINITY;
     if (this.state !== 'running') {
       return;
     }

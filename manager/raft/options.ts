@@ -44,6 +44,7 @@ export interface ConsensusOptions extends LogSettings {
   /** From `propose` to its rejection, when no majority confirms the entry. */
   readonly proposalTimeoutMs?: number;
   readonly readTimeoutMs?: number;
+  readonly hungWriteMs?: number;
   /** The log settings of the cluster's spec. Read each time they are needed; they override the options above. */
   readonly logSettings?: () => LogSettings;
   /** See `RaftCore.tick`. Read at each tick. */
@@ -66,6 +67,8 @@ export const DEFAULT_NODE_OPTIONS = {
   /** Longer than an election and a slow disk together. Callers have time-outs of their own. */
   proposalTimeoutMs: 30_000,
   readTimeoutMs: 10_000,
+  /** A leader whose disk takes longer for one write hands leadership over. */
+  hungWriteMs: 20_000,
   /** A restart replays this many entries in well under a second. */
   snapshotEveryEntries: 10_000,
   /** A follower that is no further behind gets entries instead of a snapshot. */

@@ -49,6 +49,7 @@ export interface TestNode {
   readonly raftId: number;
   readonly node: ConsensusNode;
   readonly machine: ListMachine;
+  readonly storage: RaftStorage;
   readonly failures: unknown[];
 }
 
@@ -89,7 +90,7 @@ export class TestCluster {
       { first, tickMs: 20, ...options },
     );
     await node.start();
-    const made = { raftId, node, machine, failures };
+    const made = { raftId, node, machine, storage, failures };
     this.nodes.set(raftId, made);
     return made;
   }
