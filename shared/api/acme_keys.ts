@@ -19,7 +19,7 @@ export type DnsKeys =
   | { readonly stored: string; readonly problem?: undefined }
   | { readonly stored?: undefined; readonly problem: string };
 
-/** Reads a person's file. The stored form has each value in quotes, so every release reads the same from it. */
+/** Reads a person's file. If an earlier release would read it otherwise, the stored form has each value in quotes. */
 export function readDnsKeys(text: string): DnsKeys {
   if (text.length > MAX_ACME_KEYS_BYTES) {
     return { problem: `it has more than ${MAX_ACME_KEYS_BYTES} bytes` };
@@ -46,8 +46,9 @@ export function readDnsKeys(text: string): DnsKeys {
     }
     lines.set(name, stored);
   }
-  // An empty text would remove the keys.
-  const stored = lines.size === 0 ? text : [...lines.values()].join('\n');
+  const asWritten = storedDnsKeys(text);
+  const isReadAlike = read.keys.every(({ name, value }) => asWritten.get(name) === value);
+  const stored = isReadAlike ? text : [...lines.values()].join('\n');
   return stored.length > MAX_ACME_KEYS_BYTES
     ? { problem: `it has more than ${MAX_ACME_KEYS_BYTES} bytes, with quotes around each value` }
     : { stored };
