@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# PostgreSQL on the mixed lab: commits on a mirror, on DRBD set up by hand between the same two machines, and on a
-# plain folder. Then the home loses power. As root, after deploy/prepare.sh --test. It needs pgbench.
+# PostgreSQL on the mixed lab: commits on a mirror, on DRBD set up by hand between the same two machines with the same cipher,
+# and on a plain folder. It counts the flushes of both machines' disks, because an emulator distorts times.
+# Then it commits during a full copy, and the home loses power. As root, after deploy/prepare.sh --test. It needs pgbench.
 #   bench/mirror.sh [ROUNDS [SECONDS]]      3 rounds of 10 s unless given
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -30,9 +31,22 @@ serve() { # WAY MOUNT [FLAG…]
     --publish "mode=host,target=5432,published=${PORT[$1]}" --mount "$2,dst=$DATA" "${@:3}" postgres:test sh /start.sh >/dev/null
 }
 field() { curl -fsS --unix-socket "/run/$SKEIN_LAB-lab-vm/h1/skein.sock" http://localhost/skein/mirrors | node -p "JSON.parse(fs.readFileSync(0)).Mirrors[0].$1"; }
+is_in() { [ "$(field State)" = "$1" ]; }
 is_current() { [ "$(field State) $(field Risk)" = 'current ' ]; }
 
+# The cipher of worker/volume/mirror/esp_link.ts, for the port of DRBD by hand.
+encrypt() { # HOST FROM TO DIRECTION
+  local ends="src $(address "$2") dst $(address "$3")"
+  inside "$1" "ip xfrm state add $ends proto esp spi 7789 reqid 7789 mode transport replay-window 1024 \
+      aead 'rfc4106(gcm(aes))' 0x$(printf '%040d' "${2#h}") 128
+    for end in sport dport; do
+      ip xfrm policy add $ends proto tcp \$end 7789 dir $4 tmpl $ends proto esp reqid 7789 mode transport
+    done"
+}
+
 by_hand() { # HOST PEER
+  encrypt "$1" "$1" "$2" out
+  encrypt "$1" "$2" "$1" in
   inside "$1" "cd /var/lib/skein; fallocate -l 256M hand.data; fallocate -l 4M hand.meta
     data=\$(losetup -f --show --direct-io=on -b 512 hand.data) meta=\$(losetup -f --show --direct-io=on -b 512 hand.meta)
     drbdmeta --force 1 v08 \$meta flex-external create-md >/dev/null 2>&1
@@ -59,17 +73,43 @@ serve folder type=volume,src=folder --constraint "node.hostname==$home"
 for way in "${WAYS[@]}"; do await sql "$home" "${PORT[$way]}" 'create table rows (at timestamptz)'; done
 
 echo 'insert into rows values (now());' >"$work/insert.sql"
+# The 16th figure is the number of flushes.
+flushes() { inside "$1" 'cat /sys/block/vdb/stat' | awk '{print $16}'; }
+commit() { # WAY NAME
+  local at_home at_peer
+  at_home=$(flushes "$home") at_peer=$(flushes "$peer")
+  pgbench -h "$(address "$home")" -p "${PORT[$1]}" -U postgres -n -c 4 -T "$ROUND_SECONDS" -f "$work/insert.sql" postgres >"$work/said"
+  awk '/^tps/ {printf "%.0f\n", $3}' "$work/said" >>"$work/$2"
+  echo "$(awk '/actually processed/ {print $NF}' "$work/said") $(($(flushes "$home") - at_home)) $(($(flushes "$peer") - at_peer))" >>"$work/$2.counts"
+}
 for _ in $(seq "$ROUNDS"); do
-  for way in "${WAYS[@]}"; do
-    pgbench -h "$(address "$home")" -p "${PORT[$way]}" -U postgres -n -c 4 -T "$ROUND_SECONDS" -f "$work/insert.sql" postgres |
-      awk '/^tps/ {printf "%.0f\n", $3}' >>"$work/$way"
-  done
+  for way in "${WAYS[@]}"; do commit "$way" "$way"; done
 done
 median() { sort -n "$work/$1" | sed -n "$(((ROUNDS + 1) / 2))p"; }
 for way in "${WAYS[@]}"; do
   awk -v way="$way" -v rounds="$(xargs <"$work/$way")" -v own="$(median mirror)" -v other="$(median "$way")" \
     'BEGIN {printf "%-6s %5d commits a second (%s). The mirror has %.2f of that\n", way, other, rounds, own / other}'
+  awk '{all += $1; home += $2; peer += $3}
+    END {printf "       flushes for a commit: %.2f on the home, %.2f on the other machine\n", home / all, peer / all}' "$work/$way.counts"
 done
+
+# A disk that has failed gets a full copy.
+disk=/var/lib/skein/mirrors/$(field ID)/data.img
+inside "$peer" "chattr +i $disk"
+sql "$home" "${PORT[mirror]}" 'insert into rows values (now())'
+await is_in alone
+inside "$peer" "chattr -i $disk"
+left() { inside "$home" 'grep -A1 "^700: cs:SyncSource" /proc/drbd' | grep -o 'oos:[0-9]*' | cut -d: -f2 | grep .; }
+await left
+first=$(left) began=$SECONDS
+commit mirror copy
+if last=$(left); then
+  awk -v own="$(cat "$work/copy")" -v usual="$(median mirror)" -v rate=$(((first - last) / (SECONDS - began))) \
+    'BEGIN {printf "during a copy of %d KiB a second: %d commits a second, %.2f of the usual rate\n", rate, own, own / usual}'
+else
+  echo 'the copy has ended before its round: choose fewer seconds'
+fi
+await is_current
 
 began=$(date +%s.%N)
 deploy/lab-vm.sh kill "$home"
