@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseKeys } from './flags.ts';
+import { doubtsAboutKeys, parseKeys } from './flags.ts';
 
 it('a shell reads the same values from a keys file', () => {
   const value = fc.oneof(fc.stringMatching(/^[\w+/=.,:@%-]+$/), fc.stringMatching(/^'[ -&(-~]+'$/));
@@ -31,3 +31,22 @@ it.each([
 ])('the line %s is read as in .env', (line, KEY) => {
   expect(parseKeys(line, 'keys')).toEqual({ KEY });
 });
+
+it.each([
+  'KEY=open&sesame;now',
+  'KEY=open sesame',
+  'KEY = sesame',
+  'KEY="`sesame`"',
+  'KEY=old-sesame\nKEY=sesame',
+])('the file %s gets a warning that does not repeat it', (file) => {
+  expect(doubtsAboutKeys(file, 'keys')).toEqual([expect.stringMatching(/^(?!.*sesame).*line 1 of keys/)]);
+});
+
+it.each(['KEY=sesame # note', 'export KEY="open & sesame"', "KEY='a$b' # note"])(
+  'the line %s gets no warning, and a shell reads the same',
+  (line) => {
+    expect(doubtsAboutKeys(line, 'keys')).toEqual([]);
+    const read = execFileSync('sh', ['-c', `${line}\nprintf %s "$KEY"`], { encoding: 'utf8' });
+    expect(parseKeys(line, 'keys')).toEqual({ KEY: read });
+  },
+);

@@ -34,7 +34,9 @@ export const command = defineCommand({
   },
   args: { min: 0, max: 1 },
   async run(context, { flags, args: [repository] }) {
-    const access = await readAccess(repository, flags);
+    const access = await readAccess(repository, flags, (doubt) =>
+      context.stderr.write(`Warning: ${doubt}\n`),
+    );
     const rules = {
       KeepHourly: flags['keep-hourly'],
       KeepDaily: flags['keep-daily'],
