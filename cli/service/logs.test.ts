@@ -125,6 +125,15 @@ describe('service logs', () => {
     expect((await run(line)).stdout).toBe(stdout);
   });
 
+  it('name the task of a running service with a terminal', async () => {
+    const Spec = { Name: 'old', Mode: {}, TaskTemplate: { ContainerSpec: { TTY: true } } };
+    daemon.answers = {
+      ...searched({ Tasks: [{ ...Tasks[0], Tty: true }], Lines: [{ ...Lines[0], Text: 'paid\r' }] }),
+      'GET /services/old': { json: { ID: 's', Spec } },
+    };
+    expect((await run('service logs old')).stdout).toBe('old.2.gone01234567@h3    | paid\n');
+  });
+
   it('send the range in days and the pattern, and fail if the search does', async () => {
     daemon.answers = searched({ Error: 'the leader changed' });
     expect((await run('service logs --since 3d --until 1d --grep a.b old')).code).toBe(1);

@@ -30,9 +30,6 @@ export const command = defineCommand({
     if (flags.requests && target?.service !== undefined) {
       context.stderr.write(whyNoRequests(target.service));
     }
-    if (target?.tty === true && !flags.raw && !flags.requests) {
-      throw new UsageError('tty service logs only supported with --raw');
-    }
     const services = target?.service === undefined ? [] : [target.service];
     const code = await printSearch(context, { service: [ref] }, flags, services);
     if (code !== undefined) {
@@ -40,6 +37,10 @@ export const command = defineCommand({
     }
     if (target === undefined) {
       throw new CliError(`no such task or service: ${ref}`);
+    }
+    // Docker's own call mixes the bytes of all terminals.
+    if (target.tty && !flags.raw) {
+      throw new UsageError('tty service logs only supported with --raw');
     }
     return printLogs(context, target, flags);
   },
