@@ -39,7 +39,9 @@ export async function readEnvironmentFile(path: string): Promise<string[]> {
     }
     const name = text.split('=', 1)[0] ?? '';
     if (name === '' || /\s/.test(name)) {
-      throw new CliError(`${path}:${index + 1}: variable '${name}' contains whitespaces or has no name`);
+      throw new CliError(
+        `${path}:${index + 1}: variable '${name}' contains whitespaces or has no name: write NAME=value, without export`,
+      );
     }
     return [text];
   });

@@ -156,6 +156,7 @@ it.each([
   ['ann:"hunter2"', 'quotes'],
   ['"ann:hunter2"', 'quotes'],
   ['ann:hunter2 # sales', 'a comment'],
+  ['ann:hunter2,bob:hunter3', 'several users'],
 ])('keeps the login %s, and warns of it', (line, doubt) => {
   expect(readUsers(bytes(line)).content).toEqual([line]);
   const warnings = loginWarnings('staff', bytes(`bob:fine\n${line}`));

@@ -28,6 +28,12 @@ it.each([
   expect(readSshKey(` ${key}\t"ana" at home `)).toEqual({ key });
 });
 
+it('refuses two keys on one line', () => {
+  expect(readSshKey(`${KEY} ana@home${publicKey(2)} bo`)).toEqual({
+    problem: expect.stringContaining('two keys'),
+  });
+});
+
 const block = (key: string, width: number) =>
   [
     '---- BEGIN SSH2 PUBLIC KEY ----',

@@ -67,7 +67,7 @@ export function readSshKeys(text: string): readonly KeyInFile[] {
 function readBlock(lines: readonly string[]): ReadKey {
   const unfolded = lines.join('\n').replaceAll('\\\n', '').split('\n');
   const base64 = unfolded.filter((line) => !line.includes(':')).join('');
-  const type = fieldsOf(Buffer.from(base64, 'base64'))[0]?.toString('latin1');
+  const type = typeIn(base64);
   return type === undefined
     ? { problem: 'begins a key that is damaged: copy the whole file' }
     : readSshKey(`${type} ${base64}`);
@@ -93,11 +93,19 @@ export function readSshKey(line: string): ReadKey {
   if (name?.toString('latin1') !== type || !isWhole) {
     return { problem: 'is damaged or cut short: copy the whole line of the .pub file' };
   }
+  // `cat` joins two files so if the first lacks its last line break.
+  if (words.slice(2).some((word) => FIELDS.has(typeIn(word) ?? ''))) {
+    return { problem: 'has two keys: give each a line of its own' };
+  }
   const bits = type === 'ssh-rsa' ? bitsOf(fields[1] ?? Buffer.alloc(0)) : RSA_BITS.min;
   if (bits < RSA_BITS.min || bits > RSA_BITS.max) {
     return { problem: `is an RSA key of ${bits} bits: it needs ${RSA_BITS.min} to ${RSA_BITS.max}` };
   }
   return { key: `${type} ${base64}` };
+}
+
+function typeIn(base64: string): string | undefined {
+  return fieldsOf(Buffer.from(base64, 'base64'))[0]?.toString('latin1');
 }
 
 function typeProblem(words: readonly string[]): string {

@@ -16,6 +16,7 @@ const DOUBTS: readonly (readonly [RegExp, string])[] = [
   [/^(?:\$\$?[\w,=-]+\$.*\$.{16}|\{[A-Z][\w-]+\}.|(?:.+:)?[\da-f]{32}$)/, 'looks like a hash'],
   [/^["'“„‘].*["'”“’]$/, 'has quotes'],
   [/\s#/, 'has a # that looks like a comment'],
+  [/, ?[\w.@-]+:./, 'looks like several users, each of whom needs a line'],
 ];
 
 export interface User {
