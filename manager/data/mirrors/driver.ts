@@ -92,7 +92,7 @@ class MirrorAttempt {
         putMirror(tx, inNextEpoch(tx, this.record(tx)));
         return operation;
       });
-      await this.until(STALL_MS, () => this.homeProblem() ?? this.restProblem());
+      await this.until(STALL_MS, () => this.homeProblem() ?? this.requireEmptyDisk());
       await this.attempt.write((operation, tx) => {
         putMirror(tx, ended(tx, this.record(tx), false));
         return { ...operation, state: 'done', error: '' };
@@ -185,9 +185,15 @@ class MirrorAttempt {
       : `${home.hostname} does not serve the disk: ${report?.problem || 'see `skein doctor`'}`;
   }
 
-  private restProblem(): string | undefined {
+  /** A disk that has failed misses the removal of a folder, and shows it again when it works. The next attempt takes it off. */
+  private requireEmptyDisk(): undefined {
     const [name] = this.report()?.folders ?? [];
-    return name && `volume ${name} is still on the disk`;
+    if (name !== undefined) {
+      const reason = `volume ${name} is still on the disk`;
+      throw this.work.names.includes(name)
+        ? new SkeinError('unavailable', 'mirror-step-failed', reason)
+        : refusal(reason);
+    }
   }
 
   private record(view = this.dependencies.store.view): Mirror {
