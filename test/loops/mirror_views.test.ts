@@ -21,6 +21,8 @@ import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { MIB, MIRROR_LABEL, MIRROR_PLUGIN, type Mirror } from '../../shared/model/volumes/mirror.ts';
 import { linkIdOf } from '../../shared/mirror_link.ts';
 import type { DiskReport, MirrorHost, MirrorImage } from '../../shared/protocol/mirrors.ts';
+import { dataWaitOf } from '../../manager/data/advice/waiters.ts';
+import { putCopy } from '../support/put_copy.ts';
 import { diskReport } from '../support/mirrored_disks.ts';
 import { taskSpec } from '../support/objects.ts';
 import { checkUsage, commandsIn, DataScene, using } from './data_scene.ts';
@@ -604,6 +606,54 @@ it('a failover is in the timeline, the events, the page and the metrics, and the
     `skein_mirror_size_bytes{name="data",home="n2"} ${SIZE}`,
   ]);
   expect(JSON.stringify([moments, events, Mirrors, mirrors, await copies()])).not.toContain(LINK_KEY);
+});
+
+describe('a restored state that lacks the last failover', () => {
+  const USE = 'skein volume use --node n2 data';
+  const show = (origin: string) => report('n2', { inside: [{ name: 'data', origin }] });
+  const leaveCopy = () =>
+    scene.store.update((tx) => {
+      const mark = { id: 'released', generation: 1, origin: 'earlier' };
+      const facts = { state: 'left', storage: 'local', writers: [], apart: [], mark } as const;
+      putCopy(tx, 'data', { ...siteOf(tx, 'n2'), ...facts });
+    });
+
+  beforeEach(async () => {
+    await scene.backUp('data');
+    const { view } = scene.store;
+    await mirrored({ ...BEHIND, home: siteOf(view, 'n2'), mirror: siteOf(view, 'n3'), held: [] });
+    await scene.setNode('n1', { state: 'down' });
+    await scene.pass();
+    scene.files.set('n2 data', 'files');
+  });
+
+  it.each([false, true])(
+    'advises the unmarked copy before a backup, with a left record: %s',
+    async (isLeft) => {
+      if (isLeft) {
+        await leaveCopy();
+      }
+      show('');
+      const [mirror] = await scene.api.listMirrors(CONTEXT);
+      const commands = (await ways()).flatMap((way) => way.commands);
+      expect([commands[0], commandsIn(mirror?.risk?.text ?? '')]).toEqual([USE, [USE]]);
+      await scene.type(USE);
+      expect(scene.copies()).toEqual({ n1: 'left', n2: 'home' });
+    },
+  );
+
+  it('advises it also where only the store is known, as in an alert', () => {
+    const { view } = scene.store;
+    const [wait] = [...view.all('task')].flatMap((task) => dataWaitOf({ view }, task) ?? []);
+    expect(commandsIn(wait?.text ?? '')[0]).toBe(USE);
+  });
+
+  it('prefers a backup to a marked copy that was given up, and refuses to use that', async () => {
+    await leaveCopy();
+    show('earlier');
+    expect((await ways()).flatMap((way) => way.commands)[0]).toBe('skein volume restore data');
+    await expect(scene.use(['data'], 'n2')).rejects.toThrow('has a mirror');
+  });
 });
 
 describe('the mark of a mirrored volume', () => {

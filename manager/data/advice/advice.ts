@@ -11,7 +11,7 @@ import { namesWrittenBy } from '../homes/global_servers.ts';
 import { lastBackupOf } from '../homes/last_backup.ts';
 import { lineageOf } from '../homes/marks.ts';
 import { bindingCopies, copyOn } from '../homes/records.ts';
-import { recordOf, sparesOf } from '../homes/spares.ts';
+import { hasUnmarkedMirror, recordOf, sparesOf } from '../homes/spares.ts';
 import {
   allows,
   constraintsOf,
@@ -318,6 +318,11 @@ function rescueWays(on: Case, target?: Site): readonly Way[] {
   const spares = sparesOf(on, name, home)
     .filter((site) => isActive(view, site) && hasAll(site))
     .filter(({ nodeId }) => target === undefined || target.nodeId === nodeId);
+  const mirrored = spares.find(({ nodeId }) => hasUnmarkedMirror(on, name, nodeId));
+  if (mirrored !== undefined) {
+    const words = `go on with the copy that its mirror has brought to ${mirrored.hostname}, with`;
+    return [useWay({ ...on, names: group }, mirrored, words), ...backups];
+  }
   const namesake = spares.find(({ hostname }) => hostname === home.hostname);
   const spare = namesake ?? spares[0];
   if (spare === undefined) {

@@ -19,6 +19,7 @@ import { homeClaims } from '../homes/claims.ts';
 import { mirrorOf } from '../homes/mirror_records.ts';
 import { nextTask } from '../homes/next_task.ts';
 import { bindingCopies, copiesOf, copyOn, usersOn, writerOf } from '../homes/records.ts';
+import { hasUnmarkedMirror } from '../homes/spares.ts';
 import { type HomeSources, type Site, siteOf } from '../homes/whereabouts.ts';
 import { cargoOf, constraintProblem } from '../move_plan/move_plan.ts';
 import { commandsText, referenceOf, switchCommand, useCommand, wordsOf } from '../words/advice_commands.ts';
@@ -60,7 +61,9 @@ export function planChoice(
   if (twice !== undefined) {
     return `name only one copy of ${dataText(twice)}`;
   }
-  const busy = names.map((name) => busyProblem(view, name)).find((problem) => problem !== undefined);
+  const busy = names
+    .map((name) => busyProblem(sources, name, typed.includes(name) ? asked : undefined))
+    .find((problem) => problem !== undefined);
   const site = busy ?? asked ?? onlySite(sources, typed);
   if (typeof site === 'string') {
     return site;
@@ -172,10 +175,14 @@ function onlySite(sources: ChoiceSources, typed: readonly string[]): Site | stri
   return other === undefined ? site : `${hostsText(withFiles)} have ${what}: choose one with --node`;
 }
 
-function busyProblem(view: ReadView, name: string): string | undefined {
+/** @param site the node whose present volume of this name is chosen */
+function busyProblem(sources: HomeSources, name: string, site: Site | undefined): string | undefined {
+  const { view } = sources;
   const word = shellWord(name);
   const copies = copiesOf(view, name);
-  if (copies.some(({ nodeId }) => mirrorOf(view, name, nodeId) !== undefined)) {
+  const isUnmarkedMirror = site !== undefined && hasUnmarkedMirror(sources, name, site.nodeId);
+  const others = copies.filter(({ nodeId }) => !isUnmarkedMirror || nodeId !== site.nodeId);
+  if (others.some(({ nodeId }) => mirrorOf(view, name, nodeId) !== undefined)) {
     return `volume ${name} has a mirror: choose one of its two copies with \`skein volume promote --node NODE ${word}\`, or end the mirror with \`skein volume mirror --off ${word}\``;
   }
   if (copies.length > 0 && copies.every(({ storage }) => storage !== 'local')) {

@@ -10,7 +10,7 @@ import { isNodeAway } from './absent_nodes.ts';
 import { lastBackupOf } from './last_backup.ts';
 import { lineageOf } from './marks.ts';
 import { changeHome } from './change_home.ts';
-import { type CopyRecord, copiesOf, copyOn, isCopyRecord } from './records.ts';
+import { bindingCopies, type CopyRecord, copiesOf, copyOn, isCopyRecord } from './records.ts';
 import { type Site, siteOf } from './whereabouts.ts';
 
 export interface SpareSources {
@@ -29,6 +29,26 @@ export function recordOf(view: ReadView, name: string, { nodeId }: Site): CopyRe
 /** The mirror of a volume of this name whose second node this is. */
 export function mirrorOn(view: ReadView, name: string, nodeId: Id): Mirror | undefined {
   return view.byName('mirror', name).find(({ mirror }) => mirror?.nodeId === nodeId);
+}
+
+/**
+ * True if a mirror has brought the volume to this node, and the records have lost that before the node marked it, as a restored
+ * state does. It is most likely the newest copy. But only a mark would prove that it is the same data, so a person must choose it.
+ */
+export function hasUnmarkedMirror({ view, places }: SpareSources, name: string, nodeId: Id): boolean {
+  const record = mirrorOf(view, name, nodeId);
+  if (record === undefined || record.state === 'unknown' || record.state === 'ended') {
+    return false;
+  }
+  const bound = bindingCopies(view, name);
+  if (bound.length === 0 || bound.some((copy) => copy.nodeId === nodeId)) {
+    return false;
+  }
+  const report = places?.mirrors.disk(nodeId, record.id);
+  // Without a report, the store must do. A copy that a person has given up would have a record.
+  return report?.isOpen
+    ? report.inside.some((one) => one.name === name && one.origin === '')
+    : copyOn(view, name, nodeId) === undefined;
 }
 
 /** The other nodes of the cluster with a copy that is nobody's home. The one that was left last comes first. */
@@ -52,7 +72,12 @@ export function sparesOf({ view, places }: SpareSources, name: string, home: Sit
     : [...(places?.nodesWith(name) ?? [])];
   // A task cannot start on a disk of a mirror. Only a promotion opens it.
   const disks = view.byName('mirror', name).flatMap(({ mirror, former }) => [mirror, ...former]);
-  return [...left, ...reported.filter((nodeId) => copyOn(view, name, nodeId) === undefined)]
+  const unmarked = view
+    .byName('mirror', name)
+    .map((record) => record.home.nodeId)
+    .filter((nodeId) => hasUnmarkedMirror({ view, ...(places && { places }) }, name, nodeId));
+  const unrecorded = new Set([...reported, ...unmarked]);
+  return [...left, ...[...unrecorded].filter((nodeId) => copyOn(view, name, nodeId) === undefined)]
     .filter((nodeId) => nodeId !== home.nodeId && view.get('node', nodeId) !== undefined)
     .filter((nodeId) => disks.every((disk) => disk?.nodeId !== nodeId))
     .map((nodeId) => siteOf(view, nodeId));

@@ -5,6 +5,7 @@ import { FIRST_MIRROR_PORT, type Mirror } from '../../../shared/model/volumes/mi
 import type { DiskReport, ListedMirror, MirrorFacts, MirrorRisk } from '../../../shared/protocol/mirrors.ts';
 import { shellWord } from '../../../shared/text.ts';
 import { cargoOf } from '../move_plan/move_plan.ts';
+import { hasUnmarkedMirror } from '../homes/spares.ts';
 import type { HomeSources } from '../homes/whereabouts.ts';
 import { hasEveryWrite, PROMOTE_AFTER_MS, serves } from './decide.ts';
 import { banProblem, chooseMirrorNode, clusterProblem, drbdProblem, nextKernelProblem } from './fitness.ts';
@@ -135,7 +136,18 @@ function riskOf(on: Seen): MirrorRisk | undefined {
   }
   return changing !== undefined && change?.mirror.phase !== 'syncing'
     ? changing
-    : (linkRisk(on) ?? copyRisk(on) ?? readinessRisk(on));
+    : (unmarkedRisk(on) ?? linkRisk(on) ?? copyRisk(on) ?? readinessRisk(on));
+}
+
+/** It comes before `handOverProblem`, which would offer to delete this copy. */
+function unmarkedRisk(on: Seen): MirrorRisk | undefined {
+  const { home } = on.record;
+  const names = on.record.names.filter((name) => hasUnmarkedMirror(on, name, home.nodeId));
+  return names.length === 0
+    ? undefined
+    : lasting(
+        `the cluster's state does not know that the data has come to ${home.hostname}. Go on with that copy by \`skein volume use --node ${shellWord(home.hostname)} ${names.map(shellWord).join(' ')}\``,
+      );
 }
 
 /** A node may return from a reboot without DRBD. The error of its next step would not name the remedy. */

@@ -56,6 +56,12 @@ export class MirrorCommands {
     );
   }
 
+  use(node: string): Promise<Ending> {
+    return this.terminal.type(`volume use --node ${node} ${VOLUME}`, ({ control }) =>
+      control.useData({ names: [VOLUME], node, dryRun: false }, localContext()),
+    );
+  }
+
   private change(flags: string, request: Partial<MirrorRequest>): Promise<Ending> {
     return this.terminal.type(`volume mirror ${flags}`, async ({ control }) =>
       control.changeMirror({ ...NO_CHANGE, ...request }, localContext()),

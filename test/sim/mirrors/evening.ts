@@ -2,8 +2,10 @@
 // task must serve again.
 import { countsOn } from '../../../manager/data/homes/counts.ts';
 import { openChanges } from '../../../manager/data/homes/mirror_records.ts';
+import { waitsIn } from '../operator/advice.ts';
 import { Violation } from '../world.ts';
 import type { MirrorDay } from './day.ts';
+import { VOLUME } from './disk_files.ts';
 import type { Servers } from './servers.ts';
 import type { MirrorStep } from './steps.ts';
 
@@ -13,6 +15,7 @@ const PROOF_ROWS = 8;
 
 export class Evening {
   promotions = 0;
+  choices = 0;
   private readonly day: MirrorDay;
   private readonly servers: Servers;
 
@@ -43,10 +46,11 @@ export class Evening {
     const { day } = this;
     const comesToRest = () => this.serves(() => this.isCurrent() || this.isOff());
     if (!(await comesToRest())) {
-      if (day.record?.state !== 'parting' || !day.record.needsFullCopy) {
+      if (day.record?.state === 'parting' && day.record.needsFullCopy) {
+        await this.promote();
+      } else if (!(await this.chooseUnmarked())) {
         throw this.stall();
       }
-      await this.promote();
       // An end that has waited for the home goes on now.
       if (!(await comesToRest())) {
         throw this.stall();
@@ -75,6 +79,20 @@ export class Evening {
       servers.excuse(best.missing);
       await day.commands.promote(best.host);
     }
+  }
+
+  /** A state was restored before the new home had its mark. A person types what the task advises, and may lose no row. */
+  private async chooseUnmarked(): Promise<boolean> {
+    const { day } = this;
+    const files = day.hostOf('home')?.containers.data.visible.get(VOLUME);
+    if (day.state.restored === 0 || files === undefined || files.note !== undefined) {
+      return false;
+    }
+    const [wait] = await waitsIn(day.terminal);
+    const [command = ''] = wait?.ways.flatMap(({ commands }) => commands) ?? [];
+    const node = /^skein volume use --node (\S+) rows$/.exec(command)?.[1];
+    this.choices += 1;
+    return node !== undefined && (await day.commands.use(node)) === 'done';
   }
 
   /** True if the condition holds in time, while a server acknowledges rows. */

@@ -84,6 +84,7 @@ export async function mirrorHistory({ seed, steps: given, onLine }: MirrorOption
     restMs,
     ...servers.counts,
     promotions: evening.promotions,
+    choices: evening.choices,
     restoredStates: day.state.restored,
   };
   return { seed, fingerprint: world.fingerprint, steps, violation, stats };

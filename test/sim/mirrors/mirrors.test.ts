@@ -38,6 +38,26 @@ it('a swap ends when its mirror goes to another node', async () => {
 });
 
 it.each([
+  ['a swap', 28],
+  ['a failover', 148],
+])('the advice keeps every row if a state is restored between %s and its mark', async (_title, seed) => {
+  const { violation, stats } = await mirrorHistory({ seed });
+  expect([violation, stats.choices, stats.excusedRows]).toEqual([undefined, 1, 0]);
+});
+
+it('a mirror ends although its failed disk has missed the removal of the folder', async () => {
+  const step = { who: 'home', forMs: 7_000, dice: 0 } as const;
+  const steps = [
+    { ...step, kind: 'disk-fails', pauseMs: 160 },
+    { ...step, kind: 'off', pauseMs: 0 },
+  ] as const;
+  const lines: string[] = [];
+  const { violation, stats } = await mirrorHistory({ seed: 143, steps, onLine: (line) => lines.push(line) });
+  expect([violation, stats.excusedRows]).toEqual([undefined, 0]);
+  expect(lines.join()).toMatch(/is still on the disk.*no mirror/);
+});
+
+it.each([
   ['home', 'all of the disk', 0],
   ['home', 'only the mirrored files', 0.9],
   ['mirror', 'all of the disk', 0],
