@@ -65,6 +65,7 @@ tcg; without it kvm where that works, else tcg. The API of hN is the unix socket
 SKEIN_LAB_VM_PACKAGE names a Debian package of skein, which the machines run in place of this build (taken at up).
 With a package for arm64, qemu emulates that processor.
 SKEIN_LAB_VM_SYSTEMD=1 boots the machines with systemd and skein's units. It takes no package.
+SKEIN_LAB_VM_NEWER_KERNEL=1 gives the machines Debian 13's kernel (taken at up).
 TEXT
 }
 

@@ -8,6 +8,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 tree=$(cd "$here/../.." && pwd)
 cache=${SKEIN_LAB_VM_CACHE:-/var/cache/skein-lab}
+newer_kernel=${SKEIN_LAB_VM_NEWER_KERNEL:-}
 KEPT_IMAGES=2
 ROOT_DISK_SIZE=1G
 PRODUCT_DISK_SIZE=1G
@@ -17,7 +18,7 @@ AMD64_PACKAGES=(linux-image-cloud-amd64 ca-certificates curl drbd-utils e2fsprog
   systemd tcpdump wrk nfs-kernel-server samba rpcbind)
 # This machine's Node.js does not run on arm64. So those machines are Debian 13, whose own Node.js is new enough.
 ARM64_PACKAGES=(linux-image-cloud-arm64 nodejs libbz2-1.0 liblzma5 libzstd1)
-ARM64_SOURCE='deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main'
+DEBIAN_13_SOURCE='deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main'
 # The machines have virtio devices alone. Other drivers, and the modules in DROPPED_MODULES, are removed.
 KEPT_DRIVERS='block/(virtio_blk|loop|drbd/)|virtio/|net/(virtio_net|veth|dummy|tun|vxlan|net_failover|ifb|macvlan|bonding|ipvlan)|char/(hw_random|virtio_console)'
 DROPPED_MODULES='kernel/(sound|fs/(xfs|btrfs|ceph|gfs2|ocfs2|jfs|reiserfs|f2fs|ubifs|udf|hfs|hfsplus|afs|nilfs2|orangefs|erofs|squashfs|isofs)|net/(ceph|sunrpc/xprtrdma|sctp/none|tipc|rds|bluetooth|wireless|mac80211|can|openvswitch|9p|ipx|appletalk|batman-adv|rxrpc|dccp))/'
@@ -45,6 +46,7 @@ base_hash() {
     cat "${BASH_SOURCE[0]}" "$here/initramfs" "$here/boot" "$here/skeind"
     if [ "$architecture" = amd64 ]; then
       stat -c '%s %Y' "$node"
+      echo "$newer_kernel"
       apt-cache policy "${PACKAGES[@]}" | grep -E '^[^ ]|Candidate:'
     fi
   } | sha256sum | cut -c1-16
@@ -54,7 +56,7 @@ extract_packages() { # DIRECTORY
   local codename
   if [ "$architecture" = arm64 ]; then
     codename=trixie
-    echo "$ARM64_SOURCE" >"$work/sources"
+    echo "$DEBIAN_13_SOURCE" >"$work/sources"
   else
     codename=$(. /etc/os-release && printf '%s' "$VERSION_CODENAME")
     # Only Debian's own suites, because mmdebstrap stops at a source whose key it does not know.
@@ -64,6 +66,14 @@ extract_packages() { # DIRECTORY
   [ -s "$work/sources" ] || die "apt knows no source of $codename here: run apt-get update"
   mmdebstrap --quiet --variant=extract --architectures="$architecture" --include="$(IFS=,; printf '%s' "${PACKAGES[*]}")" \
     "$codename" "$1" - <"$work/sources" >&2
+}
+
+# Debian 13's kernel takes the place of this Debian's own. All programs stay.
+replace_kernel() {
+  mmdebstrap --quiet --variant=extract --include=linux-image-cloud-amd64 trixie "$work/newer" - <<<"$DEBIAN_13_SOURCE" >&2
+  rm -rf "${root:?}"/{boot,usr/lib/modules}
+  mv "$work/newer/boot" "$root/"
+  mv "$work/newer/usr/lib/modules" "$root/usr/lib/"
 }
 
 # Puts depmod and modprobe for this machine's processor into $work/kmod. They read the modules of any processor.
@@ -175,6 +185,7 @@ build_base() { # ARCHITECTURE
     extract_packages "$root"
     extract_kmod
     merge_usr
+    if [ "$architecture" = amd64 ] && [ "$newer_kernel" = 1 ]; then replace_kernel; fi
     kernel=$(basename "$(find "$root/lib/modules" -mindepth 1 -maxdepth 1 | sort -V | tail -n 1)")
     prune
     furnish

@@ -1,5 +1,6 @@
 // PostgreSQL on a mirror, under writing clients, through seeded faults. No acknowledged row may be lost, and no person helps.
 // The machines run systemd. Each kind of fault comes once. SKEIN_STEPS sets another number of faults, and SKEIN_SEEDS another seed.
+// Even seeds have Debian 13's kernel.
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { randomInt, seededRandom } from '../../shared/random.ts';
@@ -28,6 +29,7 @@ describe.runIf(canMirror && HAS_TOOLS)(
   { timeout: STEP_MS },
   () => {
     process.env['SKEIN_LAB_VM_SYSTEMD'] = '1';
+    process.env['SKEIN_LAB_VM_NEWER_KERNEL'] = Number(SKEIN_SEEDS) % 2 === 0 ? '1' : '';
     const scene = new MirrorScene(useBackupBed(() => useMixedLab()));
     beforeAll(async () => {
       await scene.open();
