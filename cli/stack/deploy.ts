@@ -1,6 +1,5 @@
 // skein stack deploy: files to a project, the project to specs, and then the course that rollout/ runs.
 import { isBuiltImage } from '../../shared/api/deployed_images.ts';
-import { RELEASE_COMMIT_LABEL } from '../../shared/api/stack_history.ts';
 import { RECIPE_LABEL } from '../../shared/api/stack_labels.ts';
 import type { DataList } from '../client/cluster_data.ts';
 import type { Info } from '../client/types.ts';
@@ -16,7 +15,7 @@ import type { Project } from './compose/project.ts';
 import { partOfGoal, selectedKeys } from './daily/selection.ts';
 import { builtName, type ChosenImage, resolveImages } from './images.ts';
 import { type ClusterState, serviceName } from './model.ts';
-import { readAge, readCommit, readOrigin } from './origin.ts';
+import { readAge, readCommit, readOrigin, readRecentCommits, readRunning } from './origin.ts';
 import { followProject } from './project_context.ts';
 import { releasesAmong } from './releases.ts';
 import { type Goal, ROLLOUT_FLAGS, rollOut } from './rollout/roll_out.ts';
@@ -77,7 +76,11 @@ export const command = defineCommand({
     if (Object.keys(project.services).length === 0) {
       throw new CliError('the file has no service to deploy: add one, or choose a --profile');
     }
-    const facts = Promise.all([readOrigin(context, loaded.directory), readCommit(context, loaded.directory)]);
+    const facts = Promise.all([
+      readOrigin(context, loaded.directory),
+      readCommit(context, loaded.directory),
+      readRecentCommits(context, loaded.directory),
+    ]);
     const keys = services.length > 0 ? selectedKeys(loaded, services, !flags['no-deps']) : undefined;
     return rollOut(context, project.name, flags, async (cluster) => {
       // Compose takes a service in this place.
@@ -91,16 +94,18 @@ export const command = defineCommand({
           `This makes a new stack named ${name}. To deploy only that service, use --service ${name}\n`,
         );
       }
-      const [place, commit] = await facts;
+      const [place, commit, commits] = await facts;
       const origin = { ...place, ...commit };
-      const releases = releasesAmong(cluster.data.config);
-      const age = await readAge(context, loaded.directory, commit[RELEASE_COMMIT_LABEL], releases);
+      const running = await readRunning(context.api, project.name, releasesAmong(cluster.data.config));
+      const age = await readAge(context, loaded.directory, commits, running);
       if (age?.isOlder && flags['skip-older']) {
-        context.stderr.write(`Skipped: ${age.text}. Stack ${project.name} stays as it is.\n`);
+        context.stderr.write(
+          `Skipped: ${age.text}. Stack ${project.name} stays as it is.\n` +
+            `To go back on purpose, push a revert, run \`skein stack rollback ${project.name}\`, or deploy without --skip-older.\n`,
+        );
         return undefined;
       }
-      const ageWarning = age?.isOlder ? `${age.text}, so this deploy takes the stack back` : age?.text;
-      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin, ageWarning };
+      const goal = { ...(await goalOf(context, loaded, cluster, { ...flags, keys })), origin, commits, age };
       return keys === undefined ? goal : partOfGoal(goal, keys, cluster);
     });
   },

@@ -4,7 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
-import { originWarnings, readAge, readCommit, readOrigin, repositoryName } from './origin.ts';
+import {
+  originWarnings,
+  readAge,
+  readCommit,
+  readOrigin,
+  readRecentCommits,
+  readRunning,
+  repositoryName,
+} from './origin.ts';
 
 it('names a repository alike in each form of its address, and never by its login', () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/);
@@ -77,46 +85,71 @@ it('names the commit of a folder, and says if a tracked file differs', async () 
   expect(await readCommit(process, top)).toEqual({ ...commit, 'skein.stack.modified': 'true' });
 });
 
-it('tells an ancestor of the running commit, and says when the history is missing', async () => {
+/** `second` and `sibling` are children of `first`. Each checkout has only the history of its own commit. */
+function history() {
   const top = mkdtempSync(join(tmpdir(), 'skt-origin-'));
   onTestFinished(() => rmSync(top, { recursive: true }));
   const git = (line: string) => String(execFileSync('git', ['-C', top, ...line.split(' ')])).trim();
-  const commit = (title: string) => {
+  const commit = (title: string, start: string) => {
+    git(`checkout -q ${start}`);
     git(
       `-c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit --allow-empty -qm ${title}`,
     );
-    return git('rev-parse HEAD');
+    git(`clone -q --single-branch -b ${title} file://${top} ${title}`);
+    return git('rev-parse HEAD').slice(0, 12);
   };
   git('init -q');
-  const [first, second] = [commit('first'), commit('second')];
-  git(`checkout -q -b other ${first}`);
-  const sibling = commit('sibling');
-  const release = (Commit: string) => ({ Release: 2, State: 'deployed', Commit }) as const;
-  const age = (own: string, running: string) => readAge(process, top, own, [release(running)]);
+  const first = commit('first', '-b first');
+  const second = commit('second', '-b second');
+  commit('sibling', `-b sibling ${first}`);
+  commit('unrelated', '--orphan unrelated');
+  const commitsIn = (checkout: string) => readRecentCommits(process, join(top, checkout));
+  const age = async (checkout: string, commits: readonly string[]) =>
+    readAge(process, join(top, checkout), await commitsIn(checkout), { release: 2, commits });
+  return { top, git, first, second, commitsIn, age };
+}
 
-  expect(await age(first, second)).toEqual({
+it('tells an ancestor of the running commit, although its checkout lacks that commit', async () => {
+  const { first, second, commitsIn, age } = history();
+  expect(await commitsIn('second')).toEqual([second, first]);
+  expect(await age('first', [second, first])).toEqual({
     isOlder: true,
     text: `commit ${first.slice(0, 7)} is older than commit ${second.slice(0, 7)} of release 2`,
   });
-  const pairs = [
-    [second, first],
-    [second, second],
-    [sibling, second],
-    [first, ''],
-    [first, '--all'],
-  ] as const;
-  expect(await Promise.all(pairs.map(([own, running]) => age(own, running)))).toEqual(
-    pairs.map(() => undefined),
-  );
-  const afterFailure = [{ ...release(second), State: 'failed' as const }, release(first)];
-  expect(await readAge(process, top, first, afterFailure)).toBeUndefined();
+});
+
+it('takes no later, equal, rebased or unrelated commit for an older one', async () => {
+  const { first, second, age } = history();
+  expect(await age('second', [first])).toBeUndefined();
+  expect(await age('second', [second, first])).toBeUndefined();
+  expect(await age('sibling', [second, first])).toBeUndefined();
+  expect(await age('unrelated', [second, first])).toMatchObject({ isOlder: false });
+  expect([await age('first', ['']), await age('first', ['--all'])]).toEqual([undefined, undefined]);
+});
+
+it('asks git if the cluster knows no ancestors, and says when the history is missing', async () => {
+  const { top, git, first, second, age } = history();
+  git('checkout -q first --');
+  expect(await age('.', [second])).toMatchObject({ isOlder: true });
+  git('checkout -q sibling --');
+  expect(await age('.', [second])).toBeUndefined();
 
   git(`clone -q --depth 1 file://${top} shallow`);
-  const inShallow = () => readAge(process, join(top, 'shallow'), sibling, [release(first)]);
-  expect(await inShallow()).toEqual({
+  expect(await age('shallow', [first])).toEqual({
     isOlder: false,
     text: expect.stringContaining('`git fetch --unshallow`'),
   });
   git('-C shallow fetch -q --unshallow');
-  expect(await inShallow()).toBeUndefined();
+  expect(await age('shallow', [first])).toBeUndefined();
+});
+
+it('takes the running commit from the cluster, or else from the newest release that has not failed', async () => {
+  const releases = [
+    { Release: 3, State: 'failed', Commit: 'c'.repeat(40) },
+    { Release: 2, State: 'deployed', Commit: 'a'.repeat(40) },
+  ] as const;
+  const running = (answer: object) => readRunning({ get: async <T>() => answer as T }, 'shop', releases);
+  expect(await running({})).toEqual({ release: 2, commits: ['a'.repeat(12)] });
+  const Commits = ['b'.repeat(12), 'a'.repeat(12)];
+  expect(await running({ Commits })).toEqual({ release: 2, commits: Commits });
 });

@@ -2,18 +2,25 @@
 // It also tells if a checkout is older than the release that runs.
 import { execFile } from 'node:child_process';
 import {
+  COMMIT_ID,
+  MAX_RELEASE_COMMITS,
   RELEASE_COMMIT_LABEL,
   RELEASE_FOLDER_LABEL,
   RELEASE_MODIFIED_LABEL,
   RELEASE_REPOSITORY_LABEL,
   type ReleaseSummary,
 } from '../../shared/api/stack_history.ts';
+import type { StackJson } from '../../shared/api/stacks.ts';
+import type { Client } from '../client/client.ts';
 import type { Context } from '../context.ts';
 import { printable } from '../format/cells.ts';
 import type { Labels } from './model.ts';
+import { stackPath, unlessOlder } from './read_cluster.ts';
 
 /** git answers from its index and its commits, but a runner may be busy. */
 const GIT_LIMIT_MS = 15_000;
+/** Digits. They tell the commits of the largest repositories apart. */
+const SHORT_ID_LENGTH = 12;
 
 /** Empty if git fails. */
 function git({ env }: Pick<Context, 'env'>, cwd: string, ...words: readonly string[]): Promise<string> {
@@ -35,6 +42,40 @@ export async function readCommit(context: Pick<Context, 'env'>, folder: string):
     : { [RELEASE_COMMIT_LABEL]: commit, ...(changes !== '' && { [RELEASE_MODIFIED_LABEL]: 'true' }) };
 }
 
+/** The folder's commit and its recent ancestors. No commit comes before its child. Empty without git. */
+export async function readRecentCommits(
+  context: Pick<Context, 'env'>,
+  folder: string,
+): Promise<readonly string[]> {
+  const limit = `--max-count=${MAX_RELEASE_COMMITS}`;
+  const ids = await git(context, folder, 'rev-list', '--date-order', limit, 'HEAD', '--');
+  return ids.split('\n').filter(Boolean).map(shortId);
+}
+
+function shortId(commit: string): string {
+  return commit.slice(0, SHORT_ID_LENGTH);
+}
+
+export interface Running {
+  readonly release: number;
+  /** Its commit, and the recent ancestors that the cluster knows. */
+  readonly commits: readonly string[];
+}
+
+/** @param releases newest first */
+export async function readRunning(
+  api: Pick<Client, 'get'>,
+  stack: string,
+  releases: readonly Pick<ReleaseSummary, 'Release' | 'State' | 'Commit'>[],
+): Promise<Running | undefined> {
+  const running = releases.find(({ State }) => State !== 'failed');
+  if (running === undefined) {
+    return undefined;
+  }
+  const stored = await api.get<StackJson>(stackPath(stack)).catch(unlessOlder);
+  return { release: running.Release, commits: stored?.Commits ?? [shortId(running.Commit)] };
+}
+
 export interface Age {
   /** False if git cannot tell. */
   readonly isOlder: boolean;
@@ -42,33 +83,34 @@ export interface Age {
 }
 
 /**
- * Undefined unless the commit is an ancestor of the one that runs, or may be one.
- * @param releases newest first
+ * Undefined unless the folder's commit is an ancestor of the one that runs, or may be one.
+ * @param commits from `readRecentCommits`
  */
 export async function readAge(
   context: Pick<Context, 'env'>,
   folder: string,
-  commit: string | undefined,
-  releases: readonly Pick<ReleaseSummary, 'Release' | 'State' | 'Commit'>[],
+  commits: readonly string[],
+  running: Running | undefined,
 ): Promise<Age | undefined> {
-  const running = releases.find(({ State }) => State !== 'failed');
-  // The label comes from the cluster, and becomes an argument of git.
-  if (
-    !commit ||
-    running === undefined ||
-    running.Commit === commit ||
-    !/^[0-9a-f]{40,64}$/.test(running.Commit)
-  ) {
+  const [commit] = commits;
+  const head = running?.commits[0] ?? '';
+  // The id comes from the cluster, and becomes an argument of git.
+  if (commit === undefined || running === undefined || head === commit || !COMMIT_ID.test(head)) {
     return undefined;
   }
   const own = `commit ${commit.slice(0, 7)}`;
-  const other = `commit ${running.Commit.slice(0, 7)} of release ${running.Release}`;
-  const shared = await git(context, folder, 'merge-base', commit, running.Commit);
-  if (shared === commit) {
-    return { isOlder: true, text: `${own} is older than ${other}` };
+  const other = `commit ${head.slice(0, 7)} of release ${running.release}`;
+  const older = { isOlder: true, text: `${own} is older than ${other}` };
+  if (running.commits.includes(commit)) {
+    return older;
   }
-  if (shared !== '') {
+  // The cluster's list reaches back to an ancestor of this commit. It would have this commit too, if that were older.
+  if (commits.some((id) => running.commits.includes(id))) {
     return undefined;
+  }
+  const shared = await git(context, folder, 'merge-base', commit, head);
+  if (shared !== '') {
+    return shortId(shared) === commit ? older : undefined;
   }
   const isShallow = (await git(context, folder, 'rev-parse', '--is-shallow-repository')) === 'true';
   const fetch = isShallow ? 'git fetch --unshallow' : 'git fetch';

@@ -47,6 +47,7 @@ export async function rollBackStack(api: Client, asked: StackRollback): Promise<
     { api, stderr: SILENT, env: {}, interrupt },
     {
       ...submission,
+      commits: [],
       timeoutNs: DEFAULT_TIMEOUT_NS,
       withRegistryAuth: false,
       rollsBackOnFailure: false,

@@ -16,6 +16,11 @@ export const RELEASE_MODIFIED_LABEL = 'skein.stack.modified';
 /** The images that no registry has. Each line has a service, a space, and the name or id of an image. */
 export const RELEASE_IMAGES_LABEL = 'skein.stack.images';
 
+/** A release remembers so many commits. A late job of CI is rarely further behind, and each costs 14 bytes. */
+export const MAX_RELEASE_COMMITS = 250;
+/** The id of a git commit, with 12 digits or more. */
+export const COMMIT_ID = /^[0-9a-f]{12,64}$/;
+
 /** `detached`: the command of 1.1.0 did not wait for the result. `found`: another program had deployed it. */
 export const RELEASE_STATES = [
   'deploying',

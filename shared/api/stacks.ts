@@ -11,6 +11,8 @@ export interface StackJson {
   readonly Behind?: boolean;
   /** The newest. */
   readonly Release?: ReleaseSummary;
+  /** The running commit and its recent ancestors, newest first. A list of stacks lacks them. */
+  readonly Commits?: readonly string[];
 }
 
 export interface SubmittedJson {

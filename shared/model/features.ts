@@ -84,6 +84,8 @@ const FEATURES = [
   'findings',
   // A node that lists it gets the images for a mirror that it keeps, when the leader says so.
   'mirror-images',
+  // The recent commits of a release. Only managers need it.
+  'release-commits',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

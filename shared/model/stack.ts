@@ -39,6 +39,11 @@ export interface Release {
   readonly origin: ReleaseOrigin;
   /** The images that no registry has. Each entry has a service, a space, and the name or id of an image. */
   readonly images: readonly string[];
+  /**
+   * The commit that was last deployed with these specs, and then its recent ancestors. No commit comes before its child.
+   * It is later than the origin's commit if a deploy has found nothing to change.
+   */
+  readonly commits?: readonly string[];
   /** Empty if no rollout has made it. */
   readonly operationId: Id;
 }

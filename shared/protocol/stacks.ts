@@ -42,6 +42,8 @@ export interface SubmitRolloutRequest {
   readonly release?: NewRelease;
   readonly wish: RolloutWish;
   readonly timeoutMs: number;
+  /** For `Release.commits`: of the new release, or else of the one that runs. Empty if they are unknown. */
+  readonly commits: readonly string[];
 }
 
 export interface SubmittedRollout {

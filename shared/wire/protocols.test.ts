@@ -74,6 +74,7 @@ const submission = {
   author: values.text,
   wish: model.rolloutWish,
   timeoutMs: values.count,
+  commits: values.texts,
 };
 const copyFields = {
   name: values.text,

@@ -42,6 +42,41 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('a stack under CI', { ti
     expect(await folder.skein('stack exec push web sh -c', 'echo $V')).toBe('2\n');
   });
 
+  test('a late job is skipped after a push that changed nothing, although it lacks that push', async ({
+    folder,
+  }) => {
+    const git = (line: string) => run('git', ['-C', folder.path, ...line.split(' ')]);
+    const commit = (title: string) =>
+      git(`-c user.name=t -c user.email=t@example.com commit -q --allow-empty -m ${title}`);
+    const deploy = (flags: string, V: string) => folder.attempt(`stack deploy ${flags} late`, { env: { V } });
+    folder.write({
+      ...compose({ web: { ...BOX, image: undefined, build: '.', environment: ['V'] } }),
+      Dockerfile: 'FROM web:1\n',
+    });
+    await git('init -q');
+    await commit('first');
+    await deploy('--skip-older', '1');
+    await commit('change');
+    await commit('revert');
+    expect((await deploy('--skip-older', '1')).stdout).toContain('nothing to change');
+
+    for (const line of [
+      'reset -q --hard HEAD~',
+      'update-ref -d ORIG_HEAD',
+      'reflog expire --expire=now --all',
+      'gc -q --prune=now',
+    ]) {
+      await git(line);
+    }
+    expect((await deploy('--dry-run', '1')).stderr).toContain('is older than');
+    // An older commit with the same specs does not take the place of the later one.
+    expect((await deploy('--detach', '1')).stdout).toContain('nothing to change');
+    expect((await deploy('--skip-older', '2')).stderr).toMatch(/^Skipped: .* of release 1.*\nTo go back/);
+
+    await commit('forced');
+    expect((await deploy('--skip-older', '3')).stdout).toContain('Release 2 of late is ready');
+  });
+
   test("a preview leaves no volume, and deletes no host's folder and no external volume", async ({
     folder,
   }) => {

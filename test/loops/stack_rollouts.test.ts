@@ -1,5 +1,5 @@
 // Rollouts of stacks on the real control API and loops. test/sim/operations has them under elections.
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { OperationRunner } from '../../manager/operations/runner.ts';
 import { RolloutDriver } from '../../manager/rollouts/driver.ts';
 import { releasesOf } from '../../manager/stacks/release_configs.ts';
@@ -8,6 +8,7 @@ import { RELEASE_LABEL, RELEASE_STATE_LABEL } from '../../shared/api/stack_histo
 import { STOPPED_LABEL } from '../../shared/api/stack_labels.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import { FEATURE_PLUGINS } from '../../shared/model/features.ts';
 import { CANARY_LABEL } from '../../shared/model/rollout.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { RolloutWish } from '../../shared/model/stack.ts';
@@ -364,4 +365,68 @@ it('takes turns with the command of 1.1.0, which knows only configs', async () =
   await loops.api.removeConfig({ ref: 's.release.6' }, CONTEXT);
   await loops.clock.advance(1_000);
   expect([loops.store.view.get('operation', running)?.state, history().length]).toEqual(['cancelled', 2]);
+});
+
+describe('the commits of a stack', () => {
+  const [A, B, C] = ['a'.repeat(12), 'b'.repeat(12), 'c'.repeat(12)];
+  const commits = () => releasesOf(loops.store.view, 's').map((release) => release.commits);
+
+  async function push(image: string, commit: string, sent: readonly string[], waitMs = 60_000) {
+    const { release, ...rest } = request([spec('web', image)]);
+    const origin = { folder: '', repository: '', commit, isModified: false };
+    const named = release && { release: { ...release, origin } };
+    await loops.api.submitRollout({ ...rest, ...named, commits: sent }, CONTEXT);
+    await loops.clock.advance(waitMs);
+  }
+
+  function confirm(sent: readonly string[]) {
+    const { release: _, ...watch } = request([]);
+    return loops.api.submitRollout({ ...watch, commits: sent }, CONTEXT);
+  }
+
+  it('follow a deploy that changes nothing, without a release or a restart', async () => {
+    await push('v1', A, [A]);
+    const tasks = loops.tasks('s_web');
+    await confirm([C, B, A]);
+    await confirm([]);
+    await loops.clock.advance(60_000);
+    expect(commits()).toEqual([[C, B, A]]);
+    expect(history()).toEqual(['deployed']);
+    expect(loops.tasks('s_web')).toEqual(tasks);
+  });
+
+  it('stay those of a deploy that has begun meanwhile', async () => {
+    await push('v1', A, [A]);
+    await push('slow', C, [C, B, A], 1_000);
+    await confirm([B, A]);
+    expect(commits()).toEqual([[C, B, A], [A]]);
+  });
+
+  it('return with a rollback', async () => {
+    await push('v1', B, [B, A]);
+    await push('v2', C, [C, B, A]);
+    await push('v1', B, []);
+    expect(commits()[0]).toEqual([B, A]);
+  });
+
+  it('are not stored while a manager is older', async () => {
+    await loops.store.update((tx) => {
+      for (const one of [...tx.all('node')]) {
+        const { description } = one;
+        const plugins = FEATURE_PLUGINS.filter(({ name }) => name !== 'release-commits');
+        const older = description && {
+          description: { ...description, engine: { ...description.engine, plugins } },
+        };
+        tx.update('node', { ...one, ...older, role: 'manager' });
+      }
+    });
+    await push('v1', A, [A]);
+    await confirm([B, A]);
+    expect(commits()).toEqual([undefined]);
+  });
+
+  it('are ids, and not too many', async () => {
+    await expect(confirm(['--all'])).rejects.toThrow('hexadecimal digits');
+    await expect(confirm(Array(251).fill(A))).rejects.toThrow('at most 250 commits');
+  });
 });

@@ -41,6 +41,7 @@ export function submission(
     stack,
     author: 'root',
     timeoutMs: 900_000,
+    commits: [],
     release: {
       cause: 'deploy',
       changes: '',

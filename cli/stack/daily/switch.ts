@@ -8,7 +8,7 @@ import { CliError } from '../../errors.ts';
 import { duration, toggle, type Values } from '../../flags/flag.ts';
 import { dependenciesOf, hasFeature, isJob, isStopped, SILENT, without } from '../model.ts';
 import { callEach, requireRollouts } from '../read_cluster.ts';
-import { judgeServices } from '../rollout/follow.ts';
+import { followRollout, submitWatch } from '../rollout/follow.ts';
 import { awaitTaskEnds, awaitTurn } from '../waits.ts';
 import { inWaves, withDependencies } from './order.ts';
 import { type Choice, chooseServices, findTarget, TARGET_FLAGS } from './target.ts';
@@ -146,7 +146,8 @@ async function awaitServices(
     return;
   }
   const watched = services.map(({ Spec }) => ({ Name: Spec.Name, Changed: true }));
-  const { lines } = await judgeServices(context, stack, watched, timeout);
+  const id = await submitWatch(context.api, stack, { Watched: watched, Timeout: timeout });
+  const { lines } = await followRollout(context, stack, id, false);
   if (lines.length > 0) {
     throw new CliError(lines.join('\n'));
   }

@@ -61,19 +61,18 @@ export async function followRollout(
   };
 }
 
-/**
- * Lets the cluster judge services, and makes no release.
- * @param watched each after those that it depends on @param timeoutNs 0 means no limit
- */
-export async function judgeServices(
-  context: Context,
-  stack: string,
-  watched: readonly { readonly Name: string; readonly Changed: boolean }[],
-  timeoutNs: number,
-): Promise<Outcome> {
-  const body = { Watched: watched, Timeout: timeoutNs };
-  const { OperationID } = await context.api.post<SubmittedJson>(`${stackPath(stack)}/rollouts`, { body });
-  return followRollout(context, stack, OperationID, false);
+interface Watch {
+  /** Each comes after those that it depends on. */
+  readonly Watched: readonly { readonly Name: string; readonly Changed: boolean }[];
+  /** In nanoseconds. 0 means no limit. */
+  readonly Timeout: number;
+  /** Of a deploy that has found nothing to change. */
+  readonly Commits?: readonly string[];
+}
+
+/** Lets the cluster judge services, and makes no release. @returns the id of the rollout */
+export async function submitWatch(api: Client, stack: string, body: Watch): Promise<string> {
+  return (await api.post<SubmittedJson>(`${stackPath(stack)}/rollouts`, { body })).OperationID;
 }
 
 function isOpen({ State }: OperationJson): boolean {

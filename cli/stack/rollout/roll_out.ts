@@ -11,7 +11,7 @@ import { widthOf } from '../../format/cells.ts';
 import { awaitSecondCopies } from '../../image/second_copies.ts';
 import { readTyped } from '../../typed_line.ts';
 import { type ClusterState, dependenciesOf, isJob, type Labels, SILENT, type WantedStack } from '../model.ts';
-import { originWarnings } from '../origin.ts';
+import { type Age, originWarnings } from '../origin.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
 import { withFileChanges } from '../plan/file_changes.ts';
@@ -26,7 +26,7 @@ import { type Release, releasesAmong, specsOf } from '../releases.ts';
 import { traefikAdvice, traefikLines } from '../traefik/advice.ts';
 import { checkInterrupt } from '../waits.ts';
 import { adviceAfter, adviceAfterCancel, type Setback } from './advice.ts';
-import { followRollout, judgeServices, type Outcome } from './follow.ts';
+import { followRollout, type Outcome, submitWatch } from './follow.ts';
 import { submit } from './submit.ts';
 
 export const DEFAULT_TIMEOUT_NS = 15 * 60e9;
@@ -53,8 +53,10 @@ export interface Goal extends Pick<PlanOptions, 'prune' | 'spared' | 'rollbackTo
   readonly cause: string;
   /** Of the project's files. */
   readonly origin?: Labels;
-  /** Says that the files are older than those of the running release, or may be. */
-  readonly ageWarning?: string | undefined;
+  /** The commit of the files, and its recent ancestors. */
+  readonly commits?: readonly string[];
+  /** Present if the files are older than those of the running release, or may be. */
+  readonly age?: Age | undefined;
   /** Makes the missing images. It is called only for a plan that can work. */
   readonly build?: (() => Promise<WantedStack>) | undefined;
 }
@@ -107,17 +109,23 @@ async function takeTurns(
     const cluster = await withForeignData(context.api, own, goal.wanted);
     const build = flags['dry-run'] ? undefined : goal.build;
     const plan = await checkedPlan(context, cluster, { ...goal, build }, last, flags['remove-files']);
-    const shown = withOriginWarning(plan, goal, own);
+    const shown = withOriginWarning(plan, goal, own, flags['dry-run']);
     await present(context, flags['keep-data'] ? keepingData(shown) : shown, flags, place);
     if (flags['dry-run']) {
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
     }
-    const { rollbackTo, cause, origin = {} } = goal;
+    const { rollbackTo, cause, origin = {}, commits = [] } = goal;
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
+      // The stack remembers the commit before the next command has its turn. It keeps a later one with the same specs.
+      const id = await submitWatch(context.api, stack, {
+        Watched: flags.detach ? [] : watchedIn(plan),
+        Timeout: timeoutNs,
+        Commits: goal.age?.isOlder ? [] : commits,
+      });
       await place.leave();
       if (!flags.detach) {
-        const outcome = await judgeServices(progress, stack, watchedIn(plan), timeoutNs);
+        const outcome = await followRollout(progress, stack, id, false);
         checkOutcome(outcome, { stack, rollbackTo, canGoBack: false });
       }
       await reportAddresses(progress, plan, flags);
@@ -129,6 +137,7 @@ async function takeTurns(
       own,
       cause,
       origin,
+      commits,
       timeoutNs,
       withRegistryAuth: flags['with-registry-auth'],
       rollsBackOnFailure: flags['rollback-on-failure'],
@@ -146,12 +155,20 @@ async function takeTurns(
   throw new CliError(`cannot record a release of ${stack}: other commands keep changing it`);
 }
 
-function withOriginWarning(plan: Plan, { origin, ageWarning }: Goal, { data }: ClusterState): Plan {
+function withOriginWarning(
+  plan: Plan,
+  { origin, age, build }: Goal,
+  { data }: ClusterState,
+  isDryRun: boolean,
+): Plan {
   const releases = releasesAmong(data.config).map(({ config }) => config.Spec.Labels ?? {});
-  if (origin?.[RELEASE_FOLDER_LABEL] === undefined || changesNothing(plan)) {
+  // A dry run builds nothing, so its plan lacks the changes of the source.
+  const mayChange = !changesNothing(plan) || (isDryRun && build !== undefined);
+  if (origin?.[RELEASE_FOLDER_LABEL] === undefined || !mayChange) {
     return plan;
   }
-  const ofAge = ageWarning === undefined ? [] : [ageWarning];
+  const ofAge =
+    age === undefined ? [] : [age.isOlder ? `${age.text}, so this deploy takes the stack back` : age.text];
   return { ...plan, warnings: [...originWarnings(plan.stack, origin, releases), ...ofAge, ...plan.warnings] };
 }
 

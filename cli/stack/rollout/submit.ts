@@ -29,6 +29,7 @@ export interface Submission {
   readonly own: ClusterState;
   readonly cause: string;
   readonly origin: Labels;
+  readonly commits: readonly string[];
   /** 0 means no limit. */
   readonly timeoutNs: number;
   readonly withRegistryAuth: boolean;
@@ -48,6 +49,7 @@ export async function submit(context: Sender, submission: Submission): Promise<S
     const body = {
       ...(await changesOf(context, submission, ids)),
       Release: { ...releaseOf(submission), Dropped: old.ids },
+      Commits: submission.commits,
       Data: data,
       Timeout: submission.timeoutNs,
       RollbackOnFailure: submission.rollsBackOnFailure,

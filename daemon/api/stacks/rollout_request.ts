@@ -33,6 +33,7 @@ export async function readRollout(
   return {
     ...(release && { release: readRelease(release) }),
     timeoutMs,
+    commits: json.strings('Commits'),
     wish: {
       removedFirst: json.strings('RemovedFirst'),
       displacedNetworks: json.strings('DisplacedNetworks'),

@@ -41,7 +41,11 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
     (await ask(reply, (control, context) => control.listStacks(context))).map(writeStack),
   );
 
-  app.get('/skein/stacks/:name', async (request, reply) => writeStack(await getStack(request, reply)));
+  app.get('/skein/stacks/:name', async (request, reply): Promise<StackJson> => {
+    const stack = await getStack(request, reply);
+    const commits = stack.releases.find(({ state }) => state !== 'failed')?.commits;
+    return { ...writeStack(stack), ...(commits && { Commits: commits }) };
+  });
 
   app.get('/skein/stacks/:name/releases', async (request, reply) =>
     (await getStack(request, reply)).releases.map(writeRelease),

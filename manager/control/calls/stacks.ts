@@ -19,6 +19,7 @@ import type {
 } from '../../../shared/protocol/stacks.ts';
 import type { OperationProgress } from '../../operations/progress.ts';
 import { beginOperation } from '../../operations/records.ts';
+import { noteCommits } from '../../stacks/commits.ts';
 import { cancelRollout, isBusy, isDrivenByClient, openRollout, putStack } from '../../stacks/records.ts';
 import { allReleases, configSpecOf, releasesOf, setReleaseState } from '../../stacks/release_configs.ts';
 import { WaitingLines } from '../../stacks/waiting_lines.ts';
@@ -142,6 +143,7 @@ export class StackCalls {
     }
     const operationId = newId(this.calls.random);
     const recorded = release && this.record(tx, request, release, operationId);
+    noteCommits(tx, request);
     beginOperation(tx, {
       id: operationId,
       subject: recorded === undefined ? stack : `${stack}, release ${recorded.number}`,

@@ -1,4 +1,5 @@
 // Checks what a client asks of a rollout, and adds what the rollout may have to bring back.
+import { COMMIT_ID, MAX_RELEASE_COMMITS } from '../../../shared/api/stack_history.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -14,7 +15,7 @@ import { validateServiceSpec } from './service_spec.ts';
 /** Characters of a release's cause and of its changes. */
 const MAX_TEXT_LENGTH = 2_000;
 
-export function validateRollout({ stack, release, wish }: SubmitRolloutRequest): void {
+export function validateRollout({ stack, release, wish, commits }: SubmitRolloutRequest): void {
   if (stack === '') {
     throw invalid('a rollout needs the name of a stack');
   }
@@ -24,6 +25,11 @@ export function validateRollout({ stack, release, wish }: SubmitRolloutRequest):
   }
   if (release !== undefined && Math.max(release.cause.length, release.changes.length) > MAX_TEXT_LENGTH) {
     throw invalid(`the cause and the changes of a release have at most ${MAX_TEXT_LENGTH} characters`);
+  }
+  if (commits.length > MAX_RELEASE_COMMITS || !commits.every((id) => COMMIT_ID.test(id))) {
+    throw invalid(
+      `a rollout has at most ${MAX_RELEASE_COMMITS} commits, each of 12 to 64 hexadecimal digits`,
+    );
   }
   for (const { spec } of [...wish.handovers, ...wish.services]) {
     naming(spec.name, () => validateServiceSpec(spec));

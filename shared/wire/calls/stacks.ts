@@ -63,6 +63,7 @@ export const submitRolloutRequest = bytesCodec(
     ...(wire.release ? { release: decodeNewRelease(wire.release) } : {}),
     wish: decodeWish(required(wire.wish, 'SubmitRolloutRequest.wish')),
     timeoutMs: integer(wire.timeoutMs, 'SubmitRolloutRequest.timeoutMs'),
+    commits: wire.commits,
   }),
 );
 

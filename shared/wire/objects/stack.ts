@@ -40,7 +40,12 @@ export function decodeStack(wire: Stack__Output): Stack {
 }
 
 export function encodeRelease(release: Release): Encoded<Release__Output> {
-  return { ...release, meta: encodeMeta(release.meta), state: states.encode(release.state) };
+  return {
+    ...release,
+    meta: encodeMeta(release.meta),
+    state: states.encode(release.state),
+    commits: release.commits ?? [],
+  };
 }
 
 export function decodeRelease(wire: Release__Output): Release {
@@ -55,6 +60,7 @@ export function decodeRelease(wire: Release__Output): Release {
     author: wire.author,
     origin: decodeOrigin(wire.origin),
     images: wire.images,
+    ...(wire.commits.length > 0 && { commits: wire.commits }),
     operationId: wire.operationId,
   };
 }

@@ -702,19 +702,23 @@ export const releaseOrigin = record<ReleaseOrigin>({
   commit: text,
   isModified: fc.boolean(),
 });
-const release = record<Release>({
-  id,
-  meta,
-  stack: text,
-  number: fc.nat(),
-  state: fc.constantFrom(...RELEASE_STATES),
-  cause: text,
-  changes: text,
-  author: text,
-  origin: releaseOrigin,
-  images: texts,
-  operationId: text,
-});
+const release = record<Release>(
+  {
+    id,
+    meta,
+    stack: text,
+    number: fc.nat(),
+    state: fc.constantFrom(...RELEASE_STATES),
+    cause: text,
+    changes: text,
+    author: text,
+    origin: releaseOrigin,
+    images: texts,
+    commits: fc.array(text, { minLength: 1 }),
+    operationId: text,
+  },
+  ['commits'],
+);
 export const rollout = record<Rollout>({
   stack: text,
   releaseId: text,

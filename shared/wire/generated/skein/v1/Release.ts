@@ -16,6 +16,7 @@ export interface Release {
   'origin'?: (_skein_v1_ReleaseOrigin | null);
   'images'?: (string)[];
   'operationId'?: (string);
+  'commits'?: (string)[];
 }
 
 export interface Release__Output {
@@ -30,4 +31,5 @@ export interface Release__Output {
   'origin': (_skein_v1_ReleaseOrigin__Output | null);
   'images': (string)[];
   'operationId': (string);
+  'commits': (string)[];
 }

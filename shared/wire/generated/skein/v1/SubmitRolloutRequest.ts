@@ -10,6 +10,7 @@ export interface SubmitRolloutRequest {
   'release'?: (_skein_v1_NewRelease | null);
   'wish'?: (_skein_v1_RolloutWish | null);
   'timeoutMs'?: (number | string | Long);
+  'commits'?: (string)[];
   '_release'?: "release";
 }
 
@@ -19,5 +20,6 @@ export interface SubmitRolloutRequest__Output {
   'release'?: (_skein_v1_NewRelease__Output | null);
   'wish': (_skein_v1_RolloutWish__Output | null);
   'timeoutMs': (number);
+  'commits': (string)[];
   '_release'?: "release";
 }
