@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { isPreview } from '../../shared/api/stack_names.ts';
 import { SKEIN_VERSION } from '../../cli/version.ts';
 import { ROOT } from '../rules/sources.ts';
 
@@ -51,6 +52,7 @@ it('gives each branch a stack and a host name of its own, whatever the branch is
     const [, stack, host] = / (\S+) \| (\S+) \| \n$/.exec(script('up', branch).stdout) ?? [];
     expect(host).toMatch(/^[a-z0-9][a-z0-9-]{15,28}\.preview\.test$/);
     expect(stack).toBe(`shop-${host?.split('.')[0]}`);
+    expect(isPreview(stack ?? '')).toBe(true);
     return stack;
   });
   expect(new Set(stacks).size).toBe(stacks.length);

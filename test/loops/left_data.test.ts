@@ -264,6 +264,21 @@ describe('a successor', () => {
     expect(await findings()).toEqual([]);
   });
 
+  it.each([
+    ['shop-fix-a-01433e4c7e515823', 'shop-fix-b-9f86d081884c7d65', 0],
+    ['shop-fix-a-01433e4c7e515823', 'shop', 0],
+    ['shop', 'shop-fix-a-01433e4c7e515823', 0],
+    ['shop', 'shop-live', 1],
+  ])('after the removal of stack %s, in stack %s, gets %i warnings', async (removed, stack, count) => {
+    const env = ['DB=shop'];
+    await deploy(`${removed}_db`, { env, volumes: [`${removed}_data:/db`] });
+    await report(`${removed}_data`, 'database');
+    await remove(`${removed}_db`);
+    const told = Array(count).fill(expect.stringContaining('looks like that service in a renamed stack'));
+    expect(await deploy(`${stack}_db`, { env, volumes: [`${stack}_data:/db`] })).toEqual(told);
+    expect(await findings()).toEqual(told);
+  });
+
   it('of another application is not told of a removed service that had no variables', async () => {
     await deploy('cloud_redis', { image: 'redis:7', volumes: ['cloud_redis:/data'] });
     await report('cloud_redis', 'database');

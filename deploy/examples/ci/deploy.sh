@@ -26,6 +26,7 @@ if [ "$branch" = "${DEPLOY_MAIN_BRANCH:-main}" ]; then
   DOMAIN=${DEPLOY_DOMAIN:?the host name of the live stack}
 else
   # A branch's name can be any text. Its first letters are for people, and the hash of all of it keeps branches apart.
+  # skein knows a preview by these 16 digits, and does not take it for a renamed stack.
   label=$(node -e '
     const branch = require("node:fs").readFileSync(0);
     const hash = require("node:crypto").createHash("sha256").update(branch).digest("hex");

@@ -3,7 +3,7 @@
 import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { isOneOff } from '../../../shared/api/one_off.ts';
 import { followsCompose } from '../../../shared/api/stack_labels.ts';
-import { shortName } from '../../../shared/api/stack_names.ts';
+import { isPreview, shortName } from '../../../shared/api/stack_names.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { type LastUse, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { isSameImage } from '../../../shared/server_command.ts';
@@ -43,6 +43,7 @@ export interface HeldData {
 /** What the service has instead. */
 type Change =
   | { readonly kind: 'volume'; readonly name: string | undefined }
+  | { readonly kind: 'stack'; readonly name: string }
   | { readonly kind: 'path'; readonly path: string }
   | { readonly kind: 'image'; readonly path: string }
   | { readonly kind: 'node'; readonly hasHolder: boolean };
@@ -172,8 +173,10 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
   const hasSettings = env.length + command.length + args.length > 0;
   const hasSameSettings = hasSettings && settingsOf(spec) === lastUse.settings;
   const isSameFile = hasSameKeys(data, service, mount) && !mount.isOfImage && hasSameSettings;
-  const isRenamedStack = isAfterRemoval && isSameFile;
-  return isRenamedStack ? departure({ kind: 'volume', name: mount.name }, true) : undefined;
+  // A preview runs the same file as the live stack and the other previews, with data of its own.
+  const hasPreview = [stackOf(spec), lastUse.stack].some(isPreview);
+  const isRenamedStack = isAfterRemoval && isSameFile && !hasPreview;
+  return isRenamedStack ? departure({ kind: 'stack', name: mount.name }, true) : undefined;
 }
 
 /** When the service came with this data. Infinity for one that is not stored yet. */

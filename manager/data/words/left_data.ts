@@ -25,6 +25,8 @@ function changeText({ data: { lastUse }, change }: Departure): string {
       return change.name === undefined
         ? `it has no data at ${lastUse.path} any more`
         : `it has ${dataText(change.name)} at ${lastUse.path} instead`;
+    case 'stack':
+      return `it looks like that service in a renamed stack, and has ${dataText(change.name)} at ${lastUse.path} instead`;
     case 'path':
       return `the mount has moved to ${change.path}, and its program may still look at ${lastUse.path}`;
     case 'image':
@@ -37,6 +39,7 @@ function changeText({ data: { lastUse }, change }: Departure): string {
 function wayBack({ data: { name, site, holder, lastUse }, service, change }: Departure): string {
   switch (change.kind) {
     case 'volume':
+    case 'stack':
     case 'path':
       return `mount ${name} at ${lastUse.path}`;
     case 'image':
