@@ -123,7 +123,9 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
   const volumes = new VolumePlaces();
   const progress = new OperationProgress();
   const ca = new CaServer({ store, clock, random, identity, log: log.child({ part: 'ca' }) });
-  const advisor = new Advisor({ clock, random, volumes });
+  const startedAt = clock.monotonic();
+  const uptimeMs = () => clock.monotonic() - startedAt;
+  const advisor = new Advisor({ clock, random, volumes, uptimeMs });
   const control = new ControlApi({
     store,
     membership: raft,
@@ -156,7 +158,7 @@ export function managerParts(dependencies: PartsDependencies): ManagerParts {
     // First, because lists of nodes name the old leader until it has written.
     new MembershipKeeper({ ...loop('membership'), raft, ...(heard === undefined ? {} : { heard }) }),
     new Allocator({ ...loop('allocator'), log: log.child({ part: 'allocator' }) }),
-    new Scheduler({ ...loop('scheduler'), volumes, advisor }),
+    new Scheduler({ ...loop('scheduler'), volumes, advisor, uptimeMs }),
     figures,
     dispatcher,
     logs,

@@ -34,6 +34,8 @@ export interface AdvisorDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly volumes: VolumePlaces;
+  /** As the scheduler's. */
+  readonly uptimeMs?: () => number;
 }
 
 export class Advisor {
@@ -58,7 +60,8 @@ export class Advisor {
   }
 
   explain(task: Task, view: ReadView): TaskExplanation {
-    const hold = isWaiting(task) ? holdOf(task, view, this.dependencies.clock.now()) : undefined;
+    const { clock, uptimeMs } = this.dependencies;
+    const hold = isWaiting(task) ? holdOf(task, view, clock.now(), uptimeMs?.()) : undefined;
     if (hold !== undefined) {
       return { taskId: task.id, state: 'waiting', summary: `Is ${hold.reason}.`, nodes: [], omittedNodes: 0 };
     }

@@ -39,6 +39,8 @@ export interface SchedulerDependencies {
   readonly volumes: VolumePlaces;
   /** Reads the bookings while the scheduler runs. */
   readonly advisor?: Advisor;
+  /** Since this manager started. Absent: that was long ago. */
+  readonly uptimeMs?: () => number;
 }
 
 /** Rest between two passes, ms, so that tasks from several commits of the allocator are placed together. */
@@ -184,7 +186,7 @@ export class Scheduler implements Startable {
     if (tasks[0] !== undefined && isAbandoned(store.view, tasks[0])) {
       return { assignments: [], unplaced: [] };
     }
-    const held = this.order.hold(tasks, store.view, store.now());
+    const held = this.order.hold(tasks, store.view, store.now(), this.dependencies.uptimeMs?.());
     if (held !== undefined) {
       const unplaced = tasks.map((task) => ({
         task,

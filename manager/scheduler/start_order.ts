@@ -13,15 +13,15 @@ import { waitingKey } from './waiting.ts';
 /** Stands for the cluster's policy among the names of services. No service has this name. */
 const POLICY = '';
 
-/** The first thing that keeps the task waiting. */
-export function holdOf(task: Task, view: ReadView, now: number): OrderWait | undefined {
+/** The first thing that keeps the task waiting. @param uptimeMs of this manager */
+export function holdOf(task: Task, view: ReadView, now: number, uptimeMs = Infinity): OrderWait | undefined {
   const cluster = clusterOf(view);
   // The control API never checked an automatic rollback, or a spec that an earlier release stored.
   const denial = policyProblem(containerSpecOf(task), cluster?.spec.labels);
   if (denial !== undefined) {
     return { names: [POLICY], reason: `waiting because ${denial}` };
   }
-  return taskWait(view, task, now) ?? providerWait(view, task, now);
+  return taskWait(view, task, now, uptimeMs) ?? providerWait(view, task, now);
 }
 
 export class StartOrder {
@@ -29,9 +29,9 @@ export class StartOrder {
   private readonly held = new Map<string, Map<Id, Set<string>>>();
 
   /** Why these tasks of one group must wait; undefined when they need not. */
-  hold(tasks: readonly Task[], view: ReadView, now: number): OrderWait | undefined {
+  hold(tasks: readonly Task[], view: ReadView, now: number, uptimeMs?: number): OrderWait | undefined {
     const [first] = tasks;
-    const hold = first && holdOf(first, view, now);
+    const hold = first && holdOf(first, view, now, uptimeMs);
     if (first === undefined || hold === undefined) {
       return undefined;
     }

@@ -32,8 +32,11 @@ export interface OrderWait extends Pick<Dependency, 'names'> {
   readonly hasFailed?: boolean;
 }
 
-/** What a task waits for before it gets a node. */
-export function taskWait(view: ReadView, task: Task, now: number): OrderWait | undefined {
+/**
+ * What a task waits for before it gets a node.
+ * @param uptimeMs of the manager that asks
+ */
+export function taskWait(view: ReadView, task: Task, now: number, uptimeMs: number): OrderWait | undefined {
   const service = view.get('service', task.serviceId);
   const dependencies = (service && dependenciesOf(service.spec)) ?? [];
   if (service === undefined || dependencies.length === 0) {
@@ -42,14 +45,14 @@ export function taskWait(view: ReadView, task: Task, now: number): OrderWait | u
   const started = startedSpecs(view, service, task.jobIteration);
   if (task.specVersion === service.hold?.specVersion || includesCode(started, taskSpecOf(task))) {
     const spec = service.hold?.spec ?? service.spec;
-    return restartWait(view, spec, followsStop(view, task)) ?? rebootWait(view, spec, task, now);
+    return restartWait(view, spec, followsStop(view, task)) ?? rebootWait(view, spec, task, now, uptimeMs);
   }
   const isFirst = started.length === 0 && dependencies.some(({ condition }) => condition === 'completed');
   return (
     unmetDependency(service.spec, view) ??
     (followsStop(view, task) ? firstUnmet(view, behindJobs(view, dependencies), () => true) : undefined) ??
     (isFirst ? deployWait(view, service, task.meta.createdAt, now) : undefined) ??
-    rebootWait(view, service.spec, task, now)
+    rebootWait(view, service.spec, task, now, uptimeMs)
   );
 }
 
@@ -116,12 +119,21 @@ function restartWait(view: ReadView, spec: ServiceSpec, isStart: boolean): Order
  * A reboot is no crash: the stack starts in its order. The hosts return one by one, so a dependency's task may still be
  * on record as running. It counts only once its node has had the time to report.
  */
-function rebootWait(view: ReadView, spec: ServiceSpec, task: Task, now: number): OrderWait | undefined {
+function rebootWait(
+  view: ReadView,
+  spec: ServiceSpec,
+  task: Task,
+  now: number,
+  uptimeMs: number,
+): OrderWait | undefined {
   const before = followsCompose(spec) ? predecessorsOf(view, task) : [];
   if (before.length === 0 || before.some(hasCrashed)) {
     return undefined;
   }
-  const ownLossAt = lastLossAt(before);
+  // After a power cut, a late host is given up before it can report its loss. But the leader has just started too.
+  const startedAt = now - uptimeMs;
+  const isFromBeforeStart = before.some(({ meta }) => meta.createdAt < startedAt);
+  const ownLossAt = Math.max(lastLossAt(before), isFromBeforeStart ? startedAt : -Infinity);
   const dependencies = dependenciesOf(spec) ?? [];
   for (const one of [
     ...dependencies.filter((each) => isLasting(view, each)),

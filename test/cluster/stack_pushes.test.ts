@@ -179,4 +179,30 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('a stack under CI', { ti
     await lab.boot('h3');
     expect(await starts(2)).toBe('up\nup\n');
   });
+
+  test('after a power cut, a replica that leaves a late host waits for the database there', async ({
+    folder,
+  }) => {
+    const db = { ...BOX, volumes: ['db:/data'], deploy: pinned('h3') };
+    const deploy = { ...QUICK, placement: { constraints: ['node.labels.closed!=true'] } };
+    const web = { ...BOX, depends_on: { db: { condition: 'service_healthy' } }, deploy };
+    folder.write(compose({ db, web }, { volumes: { db: {} } }));
+    const label = (change: string) =>
+      Promise.all(['h1', 'h2'].map((host) => folder.skein(`node update ${change} ${host}`)));
+    const shows = (pattern: RegExp) =>
+      eventually(String(pattern), WAIT_MS, async () =>
+        pattern.test(await folder.skein('service ps --no-trunc -f desired-state=running moved_web')),
+      );
+    await label('--label-add closed=true');
+    await folder.skein('stack deploy moved');
+    await label('--label-rm closed');
+    for (const host of HOSTS) {
+      await lab.kill(host);
+    }
+    await lab.boot('h1');
+    await lab.boot('h2');
+    await shows(/waiting for moved_db to be healthy/);
+    await lab.boot('h3');
+    await shows(/Running\s+Running/);
+  });
 });

@@ -60,6 +60,7 @@ export class Loops {
   readonly volumes = new VolumePlaces();
   private keeper: HomeKeeper;
   private scheduler: Scheduler;
+  private managerStartedAt = -Infinity;
   private orchestrator: Orchestrator;
   private readonly busy = new Set<string>();
   private readonly random = seededRandom(7);
@@ -117,6 +118,12 @@ export class Loops {
     await this.scheduler.start();
     await this.keeper.start();
     await this.settle();
+  }
+
+  /** The next leader is a manager that has just started. */
+  restartManager(): Promise<void> {
+    this.managerStartedAt = this.clock.monotonic();
+    return this.changeLeader();
   }
 
   /** Runs everything that needs almost no time. */
@@ -258,6 +265,7 @@ export class Loops {
       random: this.random,
       log: silentLogger,
       volumes: this.volumes,
+      uptimeMs: () => this.clock.monotonic() - this.managerStartedAt,
     });
   }
 

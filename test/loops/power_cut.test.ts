@@ -76,6 +76,32 @@ it('waits also if its own host is late, so that another one takes over', async (
   expect(await pass(4 * START_MS)).toBe('placed');
 });
 
+it('waits if its own host is given up before any node has reported the power cut', async () => {
+  await loops.restartManager();
+  await setNode('n1', 'unknown');
+  await setNode(loops.running('web')[0]?.nodeId ?? '', 'down');
+  expect(await pass(1_000)).toBe(WAITING);
+  await setNode('n1', 'ready');
+  expect(await pass(2_000)).toBe(WAITING);
+  await lose('db');
+  expect(await pass(START_MS - 1_000)).toBe(WAITING);
+  expect(await pass(4 * START_MS)).toBe('placed');
+});
+
+it('waits after a power cut if its host and that of the database are both late, for three minutes', async () => {
+  await loops.restartManager();
+  await setNode('n1', 'down');
+  await setNode(loops.running('web')[0]?.nodeId ?? '', 'down');
+  expect([await pass(170_000), await pass(15_000)]).toEqual([WAITING, 'placed']);
+});
+
+it('leaves a dead leader at once, although the node of the database has not registered again', async () => {
+  await loops.changeLeader();
+  await setNode('n1', 'unknown');
+  await setNode(loops.running('web')[0]?.nodeId ?? '', 'down');
+  expect(await pass(1_000)).toBe('placed');
+});
+
 it('starts without a database that does not come back', async () => {
   await setNode('n1', 'down');
   await lose('web');
