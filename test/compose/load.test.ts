@@ -92,6 +92,13 @@ describe('a loaded project', () => {
       ),
     ]);
   });
+
+  it.each(['user: $one:$two', 'environment: {A: $one, B: $two}'])(
+    'counts both variables of %s',
+    async (line) => {
+      expect((await load(web(line))).warnings).toEqual([expect.stringMatching(/is not set.* \(2 times\)$/)]);
+    },
+  );
 });
 
 describe('stack config', () => {

@@ -16,11 +16,17 @@ const LINES_MAX = 8;
 export const ESCAPE_HINT = 'Write $$ for a dollar sign';
 const CAUSES = 'Look for aliases, variables or includes that repeat each other';
 
+interface Warned {
+  readonly first: Place;
+  readonly lines: Set<string>;
+  count: number;
+}
+
 export class Tally {
   private values = 0;
   private characters = 0;
   /** By the message. */
-  private readonly warned = new Map<string, { readonly first: Place; readonly lines: Set<string> }>();
+  private readonly warned = new Map<string, Warned>();
   private isCut = false;
   private readonly unset = new Set<string>();
   private firstUnset: Place | undefined;
@@ -43,8 +49,9 @@ export class Tally {
     const known = this.warned.get(message);
     if (known !== undefined) {
       known.lines.add(lineOf(place));
+      known.count += 1;
     } else if (this.warned.size < WARNINGS_MAX) {
-      this.warned.set(message, { first: place, lines: new Set([lineOf(place)]) });
+      this.warned.set(message, { first: place, lines: new Set([lineOf(place)]), count: 1 });
     } else {
       this.isCut = true;
     }
@@ -59,16 +66,20 @@ export class Tally {
   get warnings(): readonly string[] {
     return [
       ...(this.firstUnset === undefined ? [] : [atPlace(this.firstUnset, unsetText([...this.unset]))]),
-      ...[...this.warned].map(([message, { first, lines }]) => {
-        const others = [...lines].slice(1);
-        return atPlace(
-          first,
-          others.length === 0 ? message : `${message} (also at ${listed(others, LINES_MAX)})`,
-        );
-      }),
+      ...[...this.warned].map(([message, warned]) => atPlace(warned.first, message + repeatsText(warned))),
       ...(this.isCut ? [`only the first ${WARNINGS_MAX} warnings are shown`] : []),
     ];
   }
+}
+
+/** The lines alone would hide a second case on one line. */
+function repeatsText({ lines, count }: Warned): string {
+  const others = [...lines].slice(1);
+  const parts = [
+    ...(count > lines.size ? [`${count} times`] : []),
+    ...(others.length > 0 ? [`also at ${listed(others, LINES_MAX)}`] : []),
+  ];
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
 }
 
 function lineOf({ file, line }: Place): string {
