@@ -77,6 +77,25 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('a stack under CI', { ti
     expect((await deploy('--skip-older', '3')).stdout).toContain('Release 2 of late is ready');
   });
 
+  test('a deploy says that its stack was removed while it built', async ({ folder }) => {
+    const build = { context: '.', args: ['PAUSE'] };
+    folder.write({
+      ...compose({ web: { ...BOX, image: undefined, build } }),
+      Dockerfile: 'FROM web:1\nARG PAUSE=0\nRUN sleep $PAUSE\n',
+    });
+    await folder.skein('stack deploy gone');
+    const slow = folder.attempt('stack deploy gone', { env: { PAUSE: '14' } });
+    await eventually('the slow build', WAIT_MS, async () =>
+      (await folder.skein('ps --format {{.Names}}')).includes('build-'),
+    );
+    await folder.skein('stack rm gone');
+    expect(await slow).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('stack gone was removed while'),
+    });
+    expect(await folder.skein('stack ls')).not.toContain('gone');
+  });
+
   test("a preview leaves no volume, and deletes no host's folder and no external volume", async ({
     folder,
   }) => {

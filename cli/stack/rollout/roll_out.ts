@@ -109,6 +109,9 @@ async function takeTurns(
     const cluster = await withForeignData(context.api, own, goal.wanted);
     const build = flags['dry-run'] ? undefined : goal.build;
     const plan = await checkedPlan(context, cluster, { ...goal, build }, last, flags['remove-files']);
+    if (build !== undefined) {
+      await checkNotRemoved(context, own);
+    }
     const shown = withOriginWarning(plan, goal, own, flags['dry-run']);
     await present(context, flags['keep-data'] ? keepingData(shown) : shown, flags, place);
     if (flags['dry-run']) {
@@ -153,6 +156,15 @@ async function takeTurns(
     }
   }
   throw new CliError(`cannot record a release of ${stack}: other commands keep changing it`);
+}
+
+/** `stack rm` waits for no build. The deploy that came before it must not bring the stack back. */
+async function checkNotRemoved({ api }: Context, { stack, services }: ClusterState): Promise<void> {
+  if (services.length > 0 && (await stackServices(api, stack)).length === 0) {
+    throw new CliError(
+      `stack ${stack} was removed while this deploy built its images, so nothing was deployed. To create the stack again, repeat the command`,
+    );
+  }
 }
 
 function withOriginWarning(
