@@ -28,11 +28,6 @@ export function volumeName(stack: string, kind: string, path: string): string {
   return `${stack}_${slugOf(path)}-${digestOf(`${kind} ${path}`)}`;
 }
 
-/** The recipe for CI ends the name of a branch's stack with 16 digits of a hash. */
-export function isPreview(stack: string): boolean {
-  return /-[0-9a-f]{16}$/.test(stack);
-}
-
 export function shortName(stack: string, name: string): string {
   return name.startsWith(`${stack}_`) ? name.slice(stack.length + 1) : name;
 }

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { isPreview } from '../../shared/api/stack_names.ts';
 import { SKEIN_VERSION } from '../../cli/version.ts';
 import { ROOT } from '../rules/sources.ts';
 
@@ -44,6 +43,12 @@ it('deploys the main branch as the live stack, and leaves no key behind', () => 
   expect(readdirSync(join(folder, 'tmp'))).toEqual([]);
 });
 
+it('lets no data that was left behind stop a preview', () => {
+  expect(script('up', 'fix').stdout).toMatch(
+    /^stack deploy --yes --prune --skip-older --rollback-on-failure shop-/,
+  );
+});
+
 it('gives each branch a stack and a host name of its own, whatever the branch is called', () => {
   const long = 'x'.repeat(300);
   const alike = ['fix/a', 'fix-a', 'Fix/A', 'Main', `${long}1`, `${long}2`, '日本', '中国'];
@@ -52,7 +57,6 @@ it('gives each branch a stack and a host name of its own, whatever the branch is
     const [, stack, host] = / (\S+) \| (\S+) \| \n$/.exec(script('up', branch).stdout) ?? [];
     expect(host).toMatch(/^[a-z0-9][a-z0-9-]{15,28}\.preview\.test$/);
     expect(stack).toBe(`shop-${host?.split('.')[0]}`);
-    expect(isPreview(stack ?? '')).toBe(true);
     return stack;
   });
   expect(new Set(stacks).size).toBe(stacks.length);

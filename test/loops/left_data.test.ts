@@ -264,18 +264,13 @@ describe('a successor', () => {
     expect(await findings()).toEqual([]);
   });
 
-  it.each([
-    ['shop-fix-a-01433e4c7e515823', 'shop-fix-b-9f86d081884c7d65', 0],
-    ['shop-fix-a-01433e4c7e515823', 'shop', 0],
-    ['shop', 'shop-fix-a-01433e4c7e515823', 0],
-    ['shop', 'shop-live', 1],
-  ])('after the removal of stack %s, in stack %s, gets %i warnings', async (removed, stack, count) => {
+  it('in another stack is told what skein assumes', async () => {
     const env = ['DB=shop'];
-    await deploy(`${removed}_db`, { env, volumes: [`${removed}_data:/db`] });
-    await report(`${removed}_data`, 'database');
-    await remove(`${removed}_db`);
-    const told = Array(count).fill(expect.stringContaining('looks like that service in a renamed stack'));
-    expect(await deploy(`${stack}_db`, { env, volumes: [`${stack}_data:/db`] })).toEqual(told);
+    await deploy('shop_db', { env, volumes: ['shop_data:/db'] });
+    await report('shop_data', 'database');
+    await remove('shop_db');
+    const told = [expect.stringContaining('looks like that service in a renamed stack')];
+    expect(await deploy('live_db', { env, volumes: ['live_data:/db'] })).toEqual(told);
     expect(await findings()).toEqual(told);
   });
 

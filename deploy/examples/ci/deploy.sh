@@ -24,9 +24,11 @@ if [ "$branch" = "${DEPLOY_MAIN_BRANCH:-main}" ]; then
   [ "$action" = up ] || die 'this script never removes the live stack'
   stack=$DEPLOY_STACK
   DOMAIN=${DEPLOY_DOMAIN:?the host name of the live stack}
+  guard=--keep-data
 else
+  # A preview's data is disposable. The data of a removed preview, left on a dead host, must not stop the others.
+  guard=
   # A branch's name can be any text. Its first letters are for people, and the hash of all of it keeps branches apart.
-  # skein knows a preview by these 16 digits, and does not take it for a renamed stack.
   label=$(node -e '
     const branch = require("node:fs").readFileSync(0);
     const hash = require("node:crypto").createHash("sha256").update(branch).digest("hex");
@@ -81,7 +83,7 @@ set -f
 skein context create "$SKEIN_CONTEXT" $DEPLOY_MANAGERS >/dev/null
 
 if [ "$action" = up ]; then
-  skein stack deploy --yes --prune --keep-data --skip-older --rollback-on-failure "$stack"
+  skein stack deploy --yes --prune ${guard:+"$guard"} --skip-older --rollback-on-failure "$stack"
 else
   skein --context "$SKEIN_CONTEXT" stack rm --yes --volumes --project-data "$stack"
 fi

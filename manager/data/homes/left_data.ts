@@ -3,7 +3,7 @@
 import { isBuiltImage } from '../../../shared/api/deployed_images.ts';
 import { isOneOff } from '../../../shared/api/one_off.ts';
 import { followsCompose } from '../../../shared/api/stack_labels.ts';
-import { isPreview, shortName } from '../../../shared/api/stack_names.ts';
+import { shortName } from '../../../shared/api/stack_names.ts';
 import type { Service } from '../../../shared/model/service.ts';
 import { type LastUse, SHARED_WRITES_LABEL } from '../../../shared/model/volumes/volume.ts';
 import { isSameImage } from '../../../shared/server_command.ts';
@@ -173,9 +173,7 @@ function successorsDeparture(view: ReadView, data: HeldData, service: Service): 
   const hasSettings = env.length + command.length + args.length > 0;
   const hasSameSettings = hasSettings && settingsOf(spec) === lastUse.settings;
   const isSameFile = hasSameKeys(data, service, mount) && !mount.isOfImage && hasSameSettings;
-  // A preview runs the same file as the live stack and the other previews, with data of its own.
-  const hasPreview = [stackOf(spec), lastUse.stack].some(isPreview);
-  const isRenamedStack = isAfterRemoval && isSameFile && !hasPreview;
+  const isRenamedStack = isAfterRemoval && isSameFile;
   return isRenamedStack ? departure({ kind: 'stack', name: mount.name }, true) : undefined;
 }
 
