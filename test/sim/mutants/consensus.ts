@@ -46,7 +46,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: 'commits an entry of an older term by counting',
     rules: ['commit-own-term'],
-    seed: 38,
+    seed: 41,
     breakIt: () =>
       afterStep((state) => {
         if (state.role === 'leader') {

@@ -45,7 +45,7 @@ export const TASK_MUTANTS: readonly Mutant[] = [
   {
     name: 'lets a new task run before the old one has stopped',
     rules: ['one-container-a-slot'],
-    seed: 1,
+    seed: 2,
     breakIt: () =>
       patch(Transaction.prototype, 'create', (original) => {
         return function create<T extends TableName>(this: Transaction, table: T, object: Tables[T]) {
