@@ -10,6 +10,10 @@ describe('a mistake is named with its place', () => {
   it.each([
     ['enviroment: {}', 'enviroment: unknown key. Did you mean "environment"?'],
     ['replicas: 2', 'replicas: unknown key. It belongs directly under "deploy:"'],
+    [
+      'volumes: [{type: volume, target: /a, labels: {a: b}}]',
+      'volumes[0].labels: unknown key. It belongs directly under "volume:"',
+    ],
     ['db: {image: a}', 'db: unknown key. A service belongs directly under "services:"'],
     ['constructor: 1', 'constructor: unknown key'],
     ['__proto__: 1', '__proto__: unknown key'],

@@ -97,7 +97,9 @@ function keyHint(key: string, value: Tree, { properties = {} }: Schema): string 
     return '. A service belongs directly under "services:"';
   }
   const near = suggestion(key, Object.keys(properties));
+  const children = Object.entries(properties).map(([name, schema]) => [schema, `"${name}:"`] as const);
   const places = [
+    ...children,
     [SERVICE.schema, 'a service'],
     [SERVICE.schema.properties?.['deploy'], '"deploy:"'],
   ] as const;
