@@ -120,13 +120,15 @@ export function mirrorNodeProblem(
 export function chooseMirrorNode(sources: HomeSources, record: Planned, cargo: Cargo): Site | string {
   const { view } = sources;
   const taken = [...view.all('mirror')].flatMap(endsOf);
+  // The first reason is told, and that of a node with DRBD is the easier one to mend.
   const others = [...view.all('node')]
     .filter(({ id }) => id !== record.home.nodeId && id !== record.mirror?.nodeId)
-    .map(({ id }) => ({
-      site: siteOf(view, id),
-      disks: taken.filter(({ nodeId }) => nodeId === id).length,
+    .map((node) => ({
+      site: siteOf(view, node.id),
+      lacks: drbdProblem(node) === undefined ? 0 : 1,
+      disks: taken.filter(({ nodeId }) => nodeId === node.id).length,
     }))
-    .sort((a, b) => a.disks - b.disks);
+    .sort((a, b) => a.lacks - b.lacks || a.disks - b.disks);
   let first: string | undefined;
   for (const { site } of others) {
     const problem = mirrorNodeProblem(sources, record, cargo, site);
