@@ -12,6 +12,8 @@ interface Answer extends NodeDisks {
   readonly dismissed: readonly Id[];
   /** When the link of each disk, or what its copy has left, last changed. */
   readonly changedAt: ReadonlyMap<Id, number>;
+  /** When the node first reported the epoch of each disk. */
+  readonly epochAt: ReadonlyMap<Id, number>;
 }
 
 export class MirrorReports {
@@ -32,15 +34,17 @@ export class MirrorReports {
     const dismissed = orders.filter(({ role }) => role === 'former').map(({ id }) => id);
     const at = this.now();
     const last = this.answers.get(nodeId);
-    const changedAt = new Map(
-      disks.disks.map(({ id, link, leftBytes }) => {
-        const isStill = last?.disks.some(
-          (one) => one.id === id && one.link === link && one.leftBytes === leftBytes,
-        );
-        return [id, (isStill ? last?.changedAt.get(id) : undefined) ?? at];
-      }),
-    );
-    this.answers.set(nodeId, { ...disks, at, dismissed, changedAt });
+    const since = (times: Answer['changedAt'] | undefined, ...keys: readonly (keyof DiskReport)[]) =>
+      new Map(
+        disks.disks.map((disk) => {
+          const isSame = last?.disks.some(
+            (one) => one.id === disk.id && keys.every((key) => one[key] === disk[key]),
+          );
+          return [disk.id, (isSame ? times?.get(disk.id) : undefined) ?? at];
+        }),
+      );
+    const changedAt = since(last?.changedAt, 'link', 'leftBytes');
+    this.answers.set(nodeId, { ...disks, at, dismissed, changedAt, epochAt: since(last?.epochAt, 'epoch') });
   }
 
   forget(nodeId: Id): void {
@@ -58,6 +62,11 @@ export class MirrorReports {
   /** For how long the copy of this disk has not advanced. */
   stillMs(nodeId: Id, id: Id): number {
     return this.now() - (this.answers.get(nodeId)?.changedAt.get(id) ?? this.beganAt);
+  }
+
+  /** For how long the node has had its present order for this disk. */
+  epochMs(nodeId: Id, id: Id): number {
+    return this.now() - (this.answers.get(nodeId)?.epochAt.get(id) ?? this.beganAt);
   }
 
   /** True if it has answered just now. */

@@ -284,6 +284,50 @@ describe('the doctor', () => {
     ]);
   });
 
+  it('gives a home half a minute to open the disk after a swap', async () => {
+    const severities = async () => {
+      report('n1', { isOpen: false });
+      report('n2');
+      return (await judged()).findings.map(({ severity }) => severity);
+    };
+    await mirrored();
+    expect(await severities()).toEqual(['note']);
+    await scene.clock.advance(30_000);
+    expect(await severities()).toEqual(['critical']);
+    await scene.store.update((tx) => putMirror(tx, inNextEpoch(tx, record())));
+    expect(await severities()).toEqual(['note']);
+  });
+
+  it('waits 15 seconds for the answer of a node that is ready, and not for one that is down', async () => {
+    const severitiesAfter = async (ms: number) => {
+      await scene.clock.advance(ms);
+      report('n2');
+      return (await judged()).findings.map(({ severity }) => severity);
+    };
+    await mirrored();
+    report('n1');
+    expect(await severitiesAfter(8_000)).toEqual(['note']);
+    expect(await severitiesAfter(8_000)).toEqual(['warning']);
+    report('n1');
+    await scene.setNode('n1', { state: 'down' });
+    expect(await severitiesAfter(8_000)).toEqual(['warning']);
+  });
+
+  it('names the dead node with DRBD, and no node without it, if none can keep the copy', async () => {
+    await mirrored(BEHIND);
+    await scene.store.update((tx) => {
+      const { mirror: _, ...alone } = record();
+      tx.update('mirror', alone);
+      const node = tx.get('node', 'n2') ?? expect.fail('no node');
+      const description = node.description ?? expect.fail('no description');
+      const engine = { ...description.engine, plugins: FEATURE_PLUGINS };
+      tx.update('node', { ...node, description: { ...description, engine } });
+    });
+    await scene.setNode('n3', { state: 'down' });
+    report('n1', CUT);
+    expect((await judged()).findings).toMatchObject([{ problem: expect.stringContaining('n3 is down') }]);
+  });
+
   it('advises no promotion of a home that only holds its writes', async () => {
     await mirrored({ state: 'parting' });
     report('n1', { ...CUT, isHeld: true });

@@ -16,6 +16,8 @@ import { endsOf, isHeld, openChangeOf } from '../homes/mirror_records.ts';
 const STALL_MS = 120_000;
 /** A new leader has heard each node that is up by then. */
 const FIRST_ANSWER_MS = 5_000;
+/** A home has followed a new order by then, as in a swap or a failover. */
+const FOLLOW_MS = 30_000;
 const SHOW_DATA = 'skein volume ls --cluster';
 const SHOW_NODES = 'skein node ls';
 
@@ -93,10 +95,8 @@ function passing(text: string, command = SHOW_DATA): MirrorRisk {
 
 function riskOf(on: Seen): MirrorRisk | undefined {
   const { places, record, word, own } = on;
-  const { home, mirror } = record;
-  const isAwaited = ({ nodeId }: MoveEnd) =>
-    !places.mirrors.hasAnswered(nodeId) && places.mirrors.silentMs(nodeId) < FIRST_ANSWER_MS;
-  const awaited = [home, mirror].find((end) => end !== undefined && isAwaited(end));
+  const { home } = record;
+  const awaited = endsOf(record).find((end) => isAwaited(on, end));
   if (awaited !== undefined) {
     return passing(`the leader has yet to hear from ${awaited.hostname}`);
   }
@@ -132,11 +132,20 @@ function riskOf(on: Seen): MirrorRisk | undefined {
     const doing = own.isHeld
       ? 'holds its writes until the leader lets it go on'
       : 'has not opened the disk yet';
-    return (needsPeer ? linkRisk(on) : undefined) ?? lasting(`its home ${home.hostname} ${doing}`);
+    const isFollowing =
+      own.epoch < record.epoch || places.mirrors.epochMs(home.nodeId, record.id) < FOLLOW_MS;
+    const risk = (isFollowing ? passing : lasting)(`its home ${home.hostname} ${doing}`);
+    return (needsPeer ? linkRisk(on) : undefined) ?? risk;
   }
   return changing !== undefined && change?.mirror.phase !== 'syncing'
     ? changing
     : (unmarkedRisk(on) ?? linkRisk(on) ?? copyRisk(on) ?? readinessRisk(on));
+}
+
+/** A node that is busy with a copy may answer late, while its heartbeats go on. */
+function isAwaited({ view, places: { mirrors } }: Seen, { nodeId }: MoveEnd): boolean {
+  const isBusy = mirrors.hasAnswered(nodeId) && view.get('node', nodeId)?.status.state === 'ready';
+  return !mirrors.isHeard(nodeId) && mirrors.silentMs(nodeId) < (isBusy ? PROMOTE_AFTER_MS : FIRST_ANSWER_MS);
 }
 
 /** It comes before `handOverProblem`, which would offer to delete this copy. */
