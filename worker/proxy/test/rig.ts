@@ -293,7 +293,12 @@ export class Rig {
   /** Gives the clients' namespace this address. A connection to it also comes from it. */
   own(address: string): string {
     const flags = address.includes(':') ? ['nodad'] : [];
-    inNamespace(this.host, () => execFileSync('ip', ['address', 'replace', address, 'dev', 'lo', ...flags]));
+    // The kernel adds the route of an IPv6 address later, in a work queue.
+    const awaitRoute = 'until ip route get "$0" 2>/dev/null | grep -q ^local; do sleep 0.01; done';
+    inNamespace(this.host, () => {
+      execFileSync('ip', ['address', 'replace', address, 'dev', 'lo', ...flags]);
+      execFileSync('sh', ['-c', awaitRoute, address], { timeout: 30_000 });
+    });
     return address;
   }
 
