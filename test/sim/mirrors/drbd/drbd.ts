@@ -109,7 +109,8 @@ export class Drbd {
 
   /** The blocks that a reader sees. */
   content(): ReadonlySet<number> {
-    const holder = this.disk === 'up-to-date' ? this : (this.peer ?? this);
+    // DRBD reads from a peer only if that is up to date.
+    const holder = this.disk !== 'up-to-date' && this.peerDisk === 'up-to-date' ? (this.peer ?? this) : this;
     return holder.storage.blocks;
   }
 
