@@ -100,11 +100,15 @@ describe.runIf(canRunContainers).each(INSTALLED_RUNTIMES)('a command in a contai
     expect(await output).toMatchObject({ stdout: 'typed\n' });
   });
 
+  // crun sets the size while the command already runs. So the command asks only when the start has returned.
   it("has a terminal of the client's size", async () => {
-    const id = runtime.execs.create('box', shell('/bin/busybox stty size', { tty: true }));
+    const spec = shell('read line; /bin/busybox stty size', { tty: true, attachStdin: true });
+    const id = runtime.execs.create('box', spec);
     const size = { height: 31, width: 97 };
     const console = await runtime.execs.start(id, { attached: true, consoleSize: size });
-    expect((await outputOf(console)).stdout).toBe('31 97\r\n');
+    const output = outputOf(console);
+    await console?.write(Buffer.from('\n'));
+    expect((await output).stdout).toBe('\r\n31 97\r\n');
   });
 
   it('reports a missing program as Docker does', async () => {
