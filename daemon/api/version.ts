@@ -11,7 +11,7 @@ export const VERSION_HEADER = 'skein-api-version';
 /** As Docker 20 to 28 have it: Traefik asks for this one, whatever the daemon offers. */
 export const MIN_API_VERSION = '1.24';
 /** What clients see as the engine's version; skein's own stands in the platform's name. */
-export const SKEIN_VERSION = '1.2.0';
+export const SKEIN_VERSION = '1.3.0';
 
 const PREFIX = /^\/v(\d+)\.(\d+)(?=\/|\?|$)/;
 

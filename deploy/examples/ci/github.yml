@@ -28,6 +28,6 @@ jobs:
           DEPLOY_DOMAIN: shop.example.com
           DEPLOY_PREVIEW_DOMAIN: preview.example.com
           DEPLOY_MANAGERS: ssh://skein@h1.example.com ssh://skein@h2.example.com ssh://skein@h3.example.com
-          DEPLOY_PACKAGE: ./ci/skein-cli-1.2.0.tgz
+          DEPLOY_PACKAGE: ./ci/skein-cli-1.3.0.tgz
           DEPLOY_KNOWN_HOSTS: ${{ vars.DEPLOY_KNOWN_HOSTS }}
           DEPLOY_SSH_KEY: ${{ secrets.DEPLOY_SSH_KEY }}

@@ -7,7 +7,7 @@ variables:
   DEPLOY_DOMAIN: shop.example.com
   DEPLOY_PREVIEW_DOMAIN: preview.example.com
   DEPLOY_MANAGERS: ssh://skein@h1.example.com ssh://skein@h2.example.com ssh://skein@h3.example.com
-  DEPLOY_PACKAGE: ./ci/skein-cli-1.2.0.tgz
+  DEPLOY_PACKAGE: ./ci/skein-cli-1.3.0.tgz
   DEPLOY_MAIN_BRANCH: $CI_DEFAULT_BRANCH
   # With the whole history, a repeated job sees that a later commit runs.
   GIT_DEPTH: "0"

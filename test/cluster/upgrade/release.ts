@@ -30,7 +30,7 @@ function commandOf(build: string) {
 /** The command of this tree. */
 export const skein = commandOf(projectRoot);
 
-/** Reads the daemon's command line, because this tree has the version of the last release until the next one. */
+/** Reads the daemon's command line, because this tree may still have the version of the last release. */
 async function expectBuild(host: Host, build: string): Promise<void> {
   const words = (await readFile(`/proc/${await daemonPid(host)}/cmdline`, 'utf8')).split('\0');
   expect(words, `the daemon of ${host}`).toContain(join(build, 'bin/skeind'));
