@@ -1,24 +1,15 @@
-// The help of `skein` itself and of its nouns: what commands there are.
-import type { FlagTable } from './flags/flag.ts';
-import { flagLines, nameLines } from './help.ts';
-import { type Group, isGroup, listedEntries } from './tree_entry.ts';
+// The help of a noun, such as `skein stack`: what commands it has.
+import { DEFAULT_COLUMNS, nameLines } from './help.ts';
+import { type Group, listedEntries } from './tree_entry.ts';
 
-export function groupHelp(path: readonly string[], group: Group, flags: FlagTable, columns = 80): string {
+export function groupHelp(path: readonly string[], group: Group, columns = DEFAULT_COLUMNS): string {
   const name = ['skein', ...path].join(' ');
-  const entries = listedEntries(group);
-  const groups = entries.filter(([, entry]) => isGroup(entry));
-  const commands = entries.filter(([, entry]) => !isGroup(entry));
-  const section = (title: string, rows: typeof entries) =>
-    rows.length === 0
-      ? []
-      : [`${title}:\n${nameLines(rows.map(([entryName, entry]) => [entryName, entry.summary] as const))}`];
-  const usage = path.length === 0 ? 'skein [OPTIONS] COMMAND' : `${name} COMMAND`;
-  return `${[
-    `Usage:  ${usage}`,
+  const rows = listedEntries(group).map(([verb, entry]) => [verb, entry.summary] as const);
+  const parts = [
+    `Usage:  ${name} COMMAND`,
     group.summary,
-    ...section('Management Commands', groups),
-    ...section('Commands', commands),
-    ...(path.length === 0 ? [`Global Options:\n${flagLines(flags, columns)}`] : []),
+    `Commands:\n${nameLines(rows, columns)}`,
     `Run '${name} COMMAND --help' for more information on a command.`,
-  ].join('\n\n')}\n`;
+  ];
+  return `${parts.join('\n\n')}\n`;
 }

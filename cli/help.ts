@@ -2,9 +2,11 @@
 import type { Command } from './command.ts';
 import { type Flag, type FlagTable, listedFlags } from './flags/flag.ts';
 
-const DEFAULT_COLUMNS = 80;
+export const DEFAULT_COLUMNS = 80;
 /** Narrower than this the wrapped text would be one word a line. */
 const MIN_TEXT_COLUMNS = 24;
+
+type Row = readonly [head: string, text: string];
 
 export function commandHelp(command: Command, columns = DEFAULT_COLUMNS): string {
   const parts = [`Usage:  skein ${command.usage}`, command.summary];
@@ -24,13 +26,7 @@ export function commandHelp(command: Command, columns = DEFAULT_COLUMNS): string
 
 export function flagLines(flags: FlagTable, columns: number): string {
   const rows = listedFlags(flags).map(([name, flag]) => [flagHead(name, flag), flag.usage] as const);
-  const width = Math.max(0, ...rows.map(([head]) => head.length)) + 3;
-  return rows
-    .map(([head, usage]) => {
-      const lines = wrap(usage, Math.max(MIN_TEXT_COLUMNS, columns - width));
-      return lines.map((line, index) => `${(index === 0 ? head : '').padEnd(width)}${line}`).join('\n');
-    })
-    .join('\n');
+  return twoColumns(rows, 3, columns);
 }
 
 export function flagHead(name: string, flag: Flag<unknown>): string {
@@ -38,13 +34,24 @@ export function flagHead(name: string, flag: Flag<unknown>): string {
   return `  ${short}--${name}${flag.type === '' ? '' : ` ${flag.type}`}`;
 }
 
-/** Two columns: names and what they do, as in the lists of commands. */
-export function nameLines(rows: readonly (readonly [name: string, summary: string])[]): string {
-  const width = Math.max(...rows.map(([name]) => name.length)) + 2;
-  return rows.map(([name, summary]) => `  ${name.padEnd(width)}${summary}`).join('\n');
+/** Names and what they do, as in the lists of commands. */
+export function nameLines(rows: readonly Row[], columns: number): string {
+  const indented = rows.map(([name, summary]) => [`  ${name}`, summary] as const);
+  return twoColumns(indented, 2, columns);
 }
 
-function wrap(text: string, width: number): string[] {
+/** @param gap the blanks after the longest head */
+function twoColumns(rows: readonly Row[], gap: number, columns: number): string {
+  const width = Math.max(0, ...rows.map(([head]) => head.length)) + gap;
+  return rows
+    .map(([head, text]) => {
+      const lines = wrap(text, Math.max(MIN_TEXT_COLUMNS, columns - width));
+      return lines.map((line, index) => `${(index === 0 ? head : '').padEnd(width)}${line}`).join('\n');
+    })
+    .join('\n');
+}
+
+export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const last = lines.at(-1);

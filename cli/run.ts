@@ -111,8 +111,13 @@ function asksForHelp(command: Command, rest: readonly string[]): boolean {
 }
 
 async function showGroup(found: Found, out: Output): Promise<number> {
-  const { groupHelp } = await import('./group_help.ts');
-  out.write(groupHelp(found.path, found.group, GLOBAL_FLAGS, out.columns));
+  if (found.path.length === 0) {
+    const { rootHelp } = await import('./root_help.ts');
+    out.write(rootHelp(found.group, GLOBAL_FLAGS, out.columns));
+  } else {
+    const { groupHelp } = await import('./group_help.ts');
+    out.write(groupHelp(found.path, found.group, out.columns));
+  }
   return 0;
 }
 
