@@ -11,9 +11,12 @@ The [loader](compose-files.md) has resolved \`include\`, \`extends\`, \`env_file
 function sections(table: Readonly<Record<string, Verdict>>, path: string): string {
   const entries = Object.entries(table);
   const plain = entries.filter(([, { note }]) => note === '').map(([key]) => `\`${key}\``);
-  const rows = entries
-    .filter(([, { note }]) => note !== '')
-    .map(([key, { kind, note }]) => `| \`${key}\` | ${kind} | ${note} |\n`);
+  const keysByVerdict = new Map<string, readonly string[]>();
+  for (const [key, { kind, note }] of entries.filter(([, { note }]) => note !== '')) {
+    const verdict = `${kind} | ${note}`;
+    keysByVerdict.set(verdict, [...(keysByVerdict.get(verdict) ?? []), `\`${key}\``]);
+  }
+  const rows = [...keysByVerdict].map(([verdict, keys]) => `| ${keys.join(', ')} | ${verdict} |\n`);
   return [
     `\n## ${path.slice(1) || 'The top of the file'}\n\nHonoured: ${plain.join(', ')}.\n`,
     ...(rows.length === 0 ? [] : ['\n| key | verdict | note |\n| --- | --- | --- |\n', ...rows]),
