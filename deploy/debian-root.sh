@@ -2,10 +2,11 @@
 # The packages are only unpacked, so nothing is installed or started on this machine.
 # shellcheck shell=bash
 
-# unpack_debian OUT PACKAGES: ends the script if OUT is there. Else it unpacks the packages, which commas separate, into
-# $root. That is in $work, a folder beside OUT which is removed when the script ends.
+# unpack_debian OUT PACKAGES [CODENAME]: ends the script if OUT is there. Else it unpacks the packages, which commas
+# separate, into $root. That is in $work, a folder beside OUT which is removed when the script ends.
+# The packages are of this machine's Debian, unless CODENAME names another.
 unpack_debian() {
-  local out=$1 packages=$2 codename
+  local out=$1 packages=$2 own codename
   [ ! -e "$out" ] || exit 0
   mkdir -p "${out%/*}"
   work=$(mktemp -d "$out.XXXXXX")
@@ -13,8 +14,9 @@ unpack_debian() {
   chmod 755 "$work"
   root=$work/root
 
-  codename=$(. /etc/os-release && echo "$VERSION_CODENAME")
+  own=$(. /etc/os-release && echo "$VERSION_CODENAME")
+  codename=${3:-$own}
   apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' | sort -u |
-    awk -v name="$codename" '$3 == name' |
+    awk -v own="$own" -v wanted="$codename" '$3 == own { $3 = wanted; print }' |
     mmdebstrap --quiet --variant=extract --include="$packages" "$codename" "$root" - >&2
 }
