@@ -9,6 +9,7 @@ import {
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import { fillLogTag, type LogTagData } from '../../../shared/logging/log_tag.ts';
 import { TemplateError } from '../../../shared/formats/template/template_error.ts';
+import { compilePattern, TOO_LARGE } from '../../../shared/formats/user_pattern.ts';
 import { badSpec } from '../errors.ts';
 
 /** A container as clients see it. */
@@ -65,7 +66,9 @@ function chosen(
   pattern = '',
 ): Readonly<Record<string, string>> {
   const wanted = new Set(names.split(','));
-  const matches = pattern === '' ? undefined : patternTest(pattern);
+  // A stored service may have a pattern that is too large today. It matches nothing, and the task still starts.
+  const isUsable = pattern !== '' && compilePattern(pattern) !== TOO_LARGE;
+  const matches = isUsable ? patternTest(pattern) : undefined;
   return Object.fromEntries(Object.entries(values).filter(([key]) => wanted.has(key) || matches?.(key)));
 }
 
