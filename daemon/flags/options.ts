@@ -143,7 +143,7 @@ export function readOptions(values: FlagValues): DaemonOptions {
   };
 }
 
-/** Every flag. A test holds docs/reference.md to this table. */
+/** Every flag. A test holds the text of --help to this table. */
 export const FLAGS = {
   'config-file': { type: 'string' },
   validate: { type: 'boolean' },

@@ -1,4 +1,4 @@
-// Stacks and their rollouts in the Engine API, at /skein/stacks. docs/labels-and-calls.md lists the calls.
+// Stacks and their rollouts in the Engine API, at /skein/stacks. docs/design/internal-labels-and-calls.md lists the calls.
 import type { ReleaseSummary } from './stack_history.ts';
 
 export interface StackJson {

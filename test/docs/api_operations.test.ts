@@ -1,4 +1,4 @@
-// Writes down which operations of the Engine API skein serves, by asking it. After a change:
+// Writes down which operations of the Engine API skein lacks, by asking it. After a change:
 // npx vitest run test/docs -u
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type ApiBed, apiBed } from '../support/api/api_bed.ts';
@@ -6,11 +6,9 @@ import { OPERATIONS } from './operations.ts';
 
 const HEAD = `# Operations of the Engine API
 
-skein speaks the Docker Engine API, versions 1.24 to 1.54. A test asks it for every operation and writes this page. An operation
-that is not built answers 501 and its name. So does a field or flag that skein cannot honour.
+skein speaks the Docker Engine API, versions 1.24 to 1.54. It serves every operation of version 1.50, except those below.
+They answer 501 and their name. So does a field or flag that skein cannot honour.
 
-| area | served | not built |
-| --- | --- | --- |
 `;
 /** A call with these would wait for events, or ask a registry. */
 const HARMLESS: Readonly<Record<string, { readonly url?: string; readonly payload?: object }>> = {
@@ -37,15 +35,12 @@ async function isServed(operation: string): Promise<boolean> {
   return answer.statusCode !== 501;
 }
 
-it('the page of operations says what is served', async () => {
+it('the page of operations says what is not served', async () => {
   let page = HEAD;
-  for (const [area, operations] of Object.entries(OPERATIONS)) {
-    const served: string[] = [];
-    const missing: string[] = [];
-    for (const operation of operations) {
-      ((await isServed(operation)) ? served : missing).push(`\`${operation}\``);
+  for (const operation of Object.values(OPERATIONS).flat()) {
+    if (!(await isServed(operation))) {
+      page += `- \`${operation}\`\n`;
     }
-    page += `| ${area} | ${served.join(', ')} | ${missing.join(', ')} |\n`;
   }
   await expect(page).toMatchFileSnapshot('../../docs/api-operations.md');
 });

@@ -1,17 +1,20 @@
-// docs/labels-and-calls.md lists exactly the labels and calls that the source has.
+// The page for users and the page for contributors together list exactly the labels and calls that the source has.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { isProduct, readSources, ROOT } from '../rules/sources.ts';
 
-const page = readFileSync(join(ROOT, 'docs/labels-and-calls.md'), 'utf8');
+const pages = ['docs/labels-and-calls.md', 'docs/design/internal-labels-and-calls.md'].map((path) =>
+  readFileSync(join(ROOT, path), 'utf8'),
+);
 const source = readSources()
   .filter(isProduct)
   .map(({ text }) => text)
   .join('\n');
 
 const sorted = (names: readonly string[]) => [...new Set(names)].sort();
-const listed = (form: RegExp) => sorted(page.match(form) ?? []);
+/** A name that stands on both pages comes twice. */
+const listed = (form: RegExp) => pages.flatMap((page) => sorted(page.match(form) ?? [])).sort();
 
 /** A literal that ends with a dot is the prefix of several labels. */
 function labelsIn(text: string): readonly string[] {
@@ -29,12 +32,12 @@ function callsIn(text: string): readonly string[] {
   );
 }
 
-it('the page lists the labels of the source', () => {
+it('each label of the source stands on one of the pages', () => {
   expect(listed(/(?<=`)skein\.[\w.-]+(?=`)/g)).toEqual(labelsIn(source));
   expect(labelsIn("labels['skein.new'], 'skein.all.'")).toEqual(['skein.all.NAME', 'skein.new']);
 });
 
-it('the page lists the calls of the source', () => {
+it('each call of the source stands on one of the pages', () => {
   expect(listed(/[A-Z]+ \/skein\/[^`]+/g)).toEqual(callsIn(source));
   expect(callsIn("app.put(\n'/skein/new/:id', serve)")).toEqual(['PUT /skein/new/{id}']);
 });

@@ -14,7 +14,7 @@ export type Limit = readonly [
 ];
 
 const NOT_LOADED = 'The project is refused.';
-const REFUSED = 'The command is refused.';
+const REFUSED = 'Refused.';
 const GIVES_WAY = 'The service that holds the most gives way.';
 const NO_SEARCH = 'Only the tasks that exist are shown, with a warning. `--grep` is refused.';
 const LINES_MISSING = "The reader is told that this node's lines are missing.";

@@ -1,50 +1,27 @@
-// Writes docs/reference.md: the flags of skeind as its --help explains them, and the limits as the source has them. After a
-// change: npx vitest run test/docs -u
+// Writes docs/reference.md: the limits as the source has them. After a change: npx vitest run test/docs -u
 import { expect, it } from 'vitest';
 import { FLAGS, USAGE } from '../../daemon/flags/options.ts';
 import { flagRows, namesIn } from './daemon_flags.ts';
 import { LIMITS, limitValue } from './limits.ts';
 
-const HEAD = `# Flags and limits
+const HEAD = `# Limits
 
-Look up a flag of skeind here, or what happens when something grows. \`skein COMMAND --help\` explains the flags of the command. A
-test writes this page from the source.
-
-## Flags of skeind
-
-Most are also keys of the [settings file](settings.md). With systemd, write flags into \`/etc/skein/skeind.env\` and restart the daemon. Containers run on:
-
-\`\`\`
-mkdir -p /etc/skein
-echo 'SKEIND_FLAGS="--label zone=east --log-level debug"' >> /etc/skein/skeind.env
-systemctl restart skeind
-\`\`\`
-
-The same file takes \`HTTP_PROXY\`, \`HTTPS_PROXY\` and \`NO_PROXY\` for [registries](images.md#registries).
-
-| flag | what it does |
-| --- | --- |
+Look up what happens when something grows. \`skein COMMAND --help\` and \`skeind --help\` explain the flags.
 `;
 
-/** Text in a cell of a table. */
-const cell = (text: string) => text.replace(/[<|]/g, '\\$&');
-
-it('the page of flags and limits says what the source says', async () => {
-  const rows = flagRows(USAGE);
-  expect(rows.flatMap(namesIn).sort()).toEqual(Object.keys(FLAGS).sort());
-  const flags = rows.map(({ head, meaning }) => `| \`${head}\` | ${cell(meaning)} |\n`).join('');
-  const limits = Object.entries(LIMITS)
-    .flatMap(([area, list]) =>
-      list.map((limit) => `| ${area} | ${limit[0]} | ${limitValue(limit)} | ${limit[4]} |\n`),
-    )
-    .join('');
-  const page = `${HEAD}${flags}
-## Limits
-
-| area | limit | value | beyond it |
-| --- | --- | --- | --- |
-${limits}`;
+it('the page of limits says what the source says', async () => {
+  let page = HEAD;
+  for (const [area, limits] of Object.entries(LIMITS)) {
+    page += `\n## ${area}\n\n| limit | value | beyond it |\n| --- | --- | --- |\n`;
+    for (const limit of limits) {
+      page += `| ${limit[0]} | ${limitValue(limit)} | ${limit[4]} |\n`;
+    }
+  }
   await expect(page).toMatchFileSnapshot('../../docs/reference.md');
+});
+
+it('the help of skeind explains each flag', () => {
+  expect(flagRows(USAGE).flatMap(namesIn).sort()).toEqual(Object.keys(FLAGS).sort());
 });
 
 it('a flag without an explanation would be missed', () => {
