@@ -1,7 +1,7 @@
 # The parts of `test/run.sh long`. Each has an hour, and needs no other part. test/run.sh sources this file.
 # shellcheck shell=bash
 PART_SECONDS=3600
-LONG_PARTS=(units simulator raft networks load domains data upgrades compat install operator-{1..5}
+LONG_PARTS=(units simulator raft networks load domains data upgrades compat install operator-{1..5} soak-{1..3}
   kernels arm64 mirror-commands mirror-upgrade mirror-faults-{1..6})
 OPERATOR_SEEDS_OF_A_PART=4
 
@@ -29,6 +29,10 @@ long_part() {
     operator-*)
       local last=$((number * OPERATOR_SEEDS_OF_A_PART))
       SKEIN_SEEDS=$(seq -s , $((last - OPERATOR_SEEDS_OF_A_PART + 1)) $last) on_daemons test/cluster/operator.test.ts
+      ;;
+    soak-*)
+      gate "images of $part" deploy/soak-images.sh
+      SKEIN_SEEDS=$number on_daemons test/cluster/soak.test.ts
       ;;
     kernels) on_machines test/lab/{kernel_units,machines,small_server}.test.ts ;;
     arm64)

@@ -63,7 +63,7 @@ export const lab = {
   exec: (host: Host | 'client', command: readonly string[], options?: CommandOptions) =>
     script(['exec', host, ...command], options),
   kill: (host: Host) => script(['kill', host]),
-  boot: (host: Host) => script(['boot', host]),
+  boot: (host: Host, env: Readonly<Record<string, string>> = {}) => script(['boot', host], { env }),
   stop: (host: Host, how: { readonly hard?: boolean } = {}) =>
     script(['stop', host, ...(how.hard === true ? ['--hard'] : [])]),
   start: (host: Host, env: Readonly<Record<string, string>> = {}) => script(['start', host], { env }),

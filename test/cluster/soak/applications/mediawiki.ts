@@ -81,7 +81,12 @@ async function callAsEditor(site: Site, fields: Fields): Promise<Reply> {
     sessions.set(site.domain, await logIn(site));
     token = await askForToken();
   }
-  return replyOf(await call(site, { ...fields, token }, sessions.get(site.domain)));
+  const answer = await call(site, { ...fields, token }, sessions.get(site.domain));
+  if (answer.body.includes('"badtoken"')) {
+    // Redis has lost the session, as after a power cut.
+    sessions.delete(site.domain);
+  }
+  return replyOf(answer);
 }
 
 async function pagesByTitle(

@@ -1,0 +1,101 @@
+// Real applications live through overlapping steps and faults, and five judges watch from outside.
+// docs/design/soak.md has the method and the variables.
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { errorMessage } from '../../shared/errors.ts';
+import { GITEA } from './soak/applications/gitea.ts';
+import { MEDIAWIKI } from './soak/applications/mediawiki.ts';
+import { judgeRestore } from './soak/judges/restore.ts';
+import { judgeAllClears } from './soak/judges/truth.ts';
+import { judgeTwin } from './soak/judges/twin.ts';
+import { judgeEntries } from './soak/judges/visitor.ts';
+import { noteLevels } from './soak/levels.ts';
+import { Pairs } from './soak/pairs.ts';
+import { drawRound, parseRounds, roundText, STEPS } from './soak/plan.ts';
+import { Rounds } from './soak/round.ts';
+import { setScene } from './soak/scene.ts';
+import { World } from './soak/world.ts';
+import { projectRoot } from './support/lab.ts';
+import { buildRelease, hasCommit, releaseFolder } from './upgrade/build.ts';
+
+const LAST_RELEASE = 'b123ec6b';
+const FOLDER = '/var/cache/skein-test/soak';
+const APPLICATIONS = [GITEA, MEDIAWIKI];
+const MINUTE_MS = 60_000;
+
+const { SKEIN_LONG_TESTS, SKEIN_SEEDS = '1', SKEIN_SOAK_MINUTES = '30', SKEIN_SOAK_ROUNDS } = process.env;
+const seeds = SKEIN_SEEDS.split(',').map(Number);
+const minutes = Number(SKEIN_SOAK_MINUTES);
+if (![...seeds, minutes].every((number) => Number.isInteger(number) && number > 0)) {
+  throw new Error(
+    'SKEIN_SEEDS takes whole numbers with commas between them, and SKEIN_SOAK_MINUTES takes one',
+  );
+}
+const typedRounds = SKEIN_SOAK_ROUNDS === undefined ? undefined : parseRounds(SKEIN_SOAK_ROUNDS);
+/** Only ends a run that hangs. The scene, the last round and the twin come on top of the minutes. */
+const timeout = (minutes + 60) * MINUTE_MS;
+
+async function playRounds(world: World, evidence: string): Promise<void> {
+  const pairs = new Pairs(STEPS, join(FOLDER, 'pairs.txt'));
+  const rounds = new Rounds(world);
+  const played: string[] = [];
+  const endMs = Date.now() + minutes * MINUTE_MS;
+  await world.noteHomes();
+  while (Date.now() < endMs && played.length !== typedRounds?.length) {
+    await noteLevels(join(evidence, 'levels.tsv'), played.length);
+    const steps = typedRounds?.[played.length] ?? drawRound(world, pairs);
+    played.push(roundText(steps));
+    world.transcript.note(`== round ${played.length}: ${roundText(steps)}`);
+    const [first, second] = steps;
+    if ((await rounds.play(steps)) && first !== undefined && second !== undefined) {
+      pairs.noteMet([first, second]);
+    }
+  }
+  world.transcript.note(`== the end. ${pairs}`);
+}
+
+async function live(world: World, evidence: string): Promise<void> {
+  // A person who types the rounds gets the old release only by beginning with its upgrade.
+  const isOld = typedRounds === undefined || roundText(typedRounds[0] ?? []).includes('upgrade a node');
+  await setScene(world, isOld ? releaseFolder(LAST_RELEASE) : projectRoot);
+  const leaving = new AbortController();
+  const visits = world.visitors.map((visitor) => visitor.keepVisiting(leaving.signal));
+  try {
+    await playRounds(world, evidence);
+    await judgeEntries(world, 'all');
+    for (const writer of world.writers) {
+      await judgeRestore(world, writer);
+    }
+    await judgeAllClears(world);
+  } finally {
+    leaving.abort();
+    await Promise.all(visits);
+  }
+  await judgeTwin(world);
+}
+
+describe.runIf(SKEIN_LONG_TESTS === '1' && hasCommit(LAST_RELEASE))('the soak', { timeout }, () => {
+  test.for(seeds)('finds no fault with seed %i', async (seed, { onTestFinished }) => {
+    expect(
+      APPLICATIONS.filter((one) => !one.isPrepared()),
+      'run deploy/soak-images.sh first',
+    ).toEqual([]);
+    await buildRelease(LAST_RELEASE);
+    const evidence = join(FOLDER, `seed-${seed}`);
+    await rm(evidence, { recursive: true, force: true });
+    await mkdir(evidence, { recursive: true });
+    const world = new World(seed, APPLICATIONS, await mkdtemp('/var/tmp/skt-soak-'), evidence);
+    onTestFinished(async () => {
+      world.channel.close();
+      world.terminal.ci.close();
+      await world.machines.end();
+      await rm(world.scratch, { recursive: true, force: true });
+    });
+    await world.machines.end();
+    await live(world, evidence).catch((error) =>
+      world.transcript.complain('operator', `the run cannot go on: ${errorMessage(error)}`),
+    );
+    expect(world.transcript.complaints, `${evidence} has the transcript and the daemons' logs`).toEqual([]);
+  });
+});

@@ -1,0 +1,97 @@
+// Each command that a finding prints is run. One that changes something must end its finding.
+import type { FindingJson } from '../../../../shared/api/findings.ts';
+import { errorMessage } from '../../../../shared/errors.ts';
+import { eventually } from '../../support/eventually.ts';
+import type { Host } from '../../support/lab.ts';
+import { realTimeOf } from '../backups.ts';
+import { HOSTS } from '../machines.ts';
+import type { World } from '../world.ts';
+import { look } from './truth.ts';
+
+const END_MS = 180_000;
+/** These only show something, so they need not end the finding. */
+const SHOWS = /^skein (?:doctor|info|version|(?:\w+ )?(?:ls|ps|logs|status|runs|history|inspect|df))\b/;
+/** These choose other data. */
+const GIVES_UP = /^skein volume (restore|use|release)\b/;
+
+/** Other programs would act on this machine, and not on a host of the lab. Words in capitals need a person. */
+function canType(line: string): boolean {
+  return !/\b[A-Z_]{4,}\b|[|`$<>]/.test(line) && partsOf(line).every((part) => part.startsWith('skein '));
+}
+
+function partsOf(line: string): string[] {
+  return line.split(/;|&&/).map((part) => part.trim());
+}
+
+function linesOf({ Command, Otherwise = [] }: FindingJson): string[] {
+  return [Command, ...Otherwise].filter(canType);
+}
+
+function mendOf(finding: FindingJson): string | undefined {
+  return linesOf(finding).find((line) => !partsOf(line).every((part) => SHOWS.test(part)));
+}
+
+export function hasMend(finding: FindingJson): boolean {
+  return mendOf(finding) !== undefined;
+}
+
+export function identityOf({ Kind, Title }: FindingJson): string {
+  return `${Kind}: ${Title}`;
+}
+
+/** Runs the finding's commands up to the first that changes something. */
+export async function followAdvice(world: World, finding: FindingJson): Promise<void> {
+  const { transcript } = world;
+  const mend = mendOf(finding);
+  transcript.note(`the doctor says: ${finding.Severity}, ${finding.Title}\n${finding.Problem}`);
+  try {
+    const host = HOSTS.find((one) => one === finding.Node && mend !== undefined && mend === finding.Command);
+    for (const part of (mend === undefined ? linesOf(finding) : [mend]).flatMap(partsOf)) {
+      await typeAdvised(world, part, host);
+    }
+    if (mend !== undefined) {
+      await eventually(`\`${mend}\` ends the finding`, END_MS, async () =>
+        (await look(world)).findings.every(
+          (one) => identityOf(one) !== identityOf(finding) || mendOf(one) !== mend,
+        ),
+      );
+    }
+  } catch (error) {
+    transcript.complain('advice', `for "${finding.Title}": ${errorMessage(error)}`);
+  }
+}
+
+async function typeAdvised(world: World, line: string, host: Host | undefined): Promise<void> {
+  const [, verb] = GIVES_UP.exec(line) ?? [];
+  const typing = { input: 'y\n', ...(host !== undefined && { host }) };
+  if (line === 'skein doctor') {
+    // Its exit code says that there is a finding.
+    return;
+  }
+  if (verb === 'release') {
+    throw new Error(`\`${line}\` passes over the backups`);
+  }
+  if (verb !== undefined && !world.hasLostData) {
+    world.transcript.complain('advice', `no data was destroyed, but the first way out is \`${line}\``);
+  }
+  const choiceMs = Date.now();
+  const { stdout, stderr } = await world.terminal.type(line, typing);
+  if (verb !== undefined) {
+    noteChoice(world, line, `${stdout}${stderr}`, choiceMs);
+  }
+}
+
+/** The command says which backup or whose copy it has taken. */
+function noteChoice({ copyTimes, writers }: World, line: string, output: string, choiceMs: number): void {
+  const [, backupTime] = /from backup \w+ of (\S+Z)/.exec(output) ?? [];
+  const [, home] = /(h\d) is the home/.exec(output) ?? [];
+  for (const { ledger, volumes } of writers) {
+    for (const volume of volumes.filter((one) => line.includes(one))) {
+      const copyMs =
+        backupTime === undefined
+          ? copyTimes.get(`${volume} on ${home as Host}`)
+          : realTimeOf(Date.parse(backupTime));
+      ledger.giveUp(copyMs ?? choiceMs, choiceMs);
+    }
+  }
+}

@@ -1,0 +1,101 @@
+// The doctor and the alerts agree with what visitors and the repository show.
+import type { FindingJson, FindingList } from '../../../../shared/api/findings.ts';
+import { errorMessage } from '../../../../shared/errors.ts';
+import { eventually } from '../../support/eventually.ts';
+import type { Host } from '../../support/lab.ts';
+import type { Visitor } from '../visitors.ts';
+import type { World } from '../world.ts';
+
+const AGREE_MS = 90_000;
+
+export interface Sight {
+  readonly down: readonly Visitor[];
+  /** These are no ready and reachable managers. */
+  readonly absent: readonly Host[];
+  /** Warnings and critical findings. */
+  readonly findings: readonly FindingJson[];
+}
+
+export async function look({ members, terminal, visitors }: World): Promise<Sight> {
+  const served = await Promise.all(visitors.map((visitor) => visitor.isServed()));
+  const { Findings } = await terminal.read<FindingList>('/skein/doctor', 'POST');
+  return {
+    down: visitors.filter((_, index) => !served[index]),
+    absent: await members.absent(),
+    findings: Findings.filter(({ Severity }) => Severity !== 'note'),
+  };
+}
+
+export function criticalOf({ findings }: Sight): readonly FindingJson[] {
+  return findings.filter(({ Severity }) => Severity === 'critical');
+}
+
+/** Empty if the doctor calls exactly those sites critical whose visitors suffer. */
+export function disagreement({ visitors }: World, sight: Sight): string {
+  const named = criticalOf(sight).flatMap(({ Site }) => Site?.Domains ?? []);
+  const isNamed = ({ project }: Visitor) => project.domains.some((domain) => named.includes(domain));
+  return visitors
+    .filter((visitor) => isNamed(visitor) !== sight.down.includes(visitor))
+    .map((visitor) =>
+      isNamed(visitor)
+        ? `${visitor.project.stack} answers, and the doctor calls it critical`
+        : `${visitor.project.stack} is down, and the doctor does not name it`,
+    )
+    .join('. ');
+}
+
+/** A host has been off for minutes. @throws Error if the doctor or the channel does not tell */
+export async function judgeLongOutage(world: World): Promise<void> {
+  if (!world.machines.isUpgraded) {
+    return;
+  }
+  await eventually('the doctor and the channel tell of the outage', AGREE_MS, async () => {
+    const wrong = disagreement(world, await look(world));
+    if (wrong !== '') {
+      throw new Error(wrong);
+    }
+    return world.channel.openAlerts().some(({ severity }) => severity === 'critical');
+  });
+}
+
+/** The doctor has no critical finding, and has had its chance to look at the repository. */
+export async function judgeRepository({ backups, transcript }: World, sight: Sight): Promise<void> {
+  if (sight.findings.some(({ Check }) => Check === 'backups')) {
+    return;
+  }
+  // A scheduled backup may remove old files while restic looks.
+  await eventually('restic finds no damage', 0, async () => {
+    const damage = await backups.damage();
+    return damage === '' || Promise.reject(new Error(damage));
+  }).catch((error) =>
+    transcript.complain('truth', `the doctor says nothing of this: ${errorMessage(error)}`),
+  );
+}
+
+/** @param sinceMs no fault has happened since, and no site was down for a minute */
+export function judgeSilence({ channel, transcript }: World, sinceMs: number): void {
+  for (const { title } of channel.told.filter(({ event, atMs }) => event === 'begin' && atMs > sinceMs)) {
+    transcript.complain('truth', `gentle steps have caused the alert "${title}"`);
+  }
+}
+
+/** One outage is one alert. */
+export function judgeRepeats({ channel, transcript }: World): void {
+  const titles = channel.openAlerts().map(({ title }) => title);
+  for (const title of titles.filter((one, index) => titles.indexOf(one) !== index)) {
+    transcript.complain('truth', `the channel has two open alerts "${title}"`);
+  }
+}
+
+/** All is well. An alert that has come back may wait for hours, so only a first one must end now. */
+export async function judgeAllClears({ channel, terminal, transcript }: World): Promise<void> {
+  const isFirst = (title: string) =>
+    channel.told.filter((told) => told.event === 'begin' && told.title === title).length === 1;
+  await eventually('each alert gets its all-clear', 7 * 60_000, async () => {
+    const { Findings } = await terminal.read<FindingList>('/skein/findings');
+    const open = channel
+      .openAlerts()
+      .filter(({ title }) => isFirst(title) && !Findings.some(({ Title }) => Title === title));
+    return open.length === 0 || Promise.reject(new Error(open.map(({ title }) => title).join(', ')));
+  }).catch((error) => transcript.complain('truth', errorMessage(error)));
+}
