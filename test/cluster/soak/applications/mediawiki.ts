@@ -145,7 +145,7 @@ const UPLOADS: Kind = {
 /** Only Apache's 404 says that a file is absent. The proxy answers 404 too, if the domain has no service. */
 async function download(site: Site, path: string): Promise<string | undefined> {
   const answer = await request(site, { path });
-  const isAbsent = answer.status === 404 && answer.headers.server?.startsWith('Apache') === true;
+  const isAbsent = answer.status === 404 && String(answer.headers['server']).startsWith('Apache');
   return isAbsent ? undefined : bodyOf(answer, 200).toString();
 }
 
