@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { readFolder, readSources, ROOT, type SourceFile } from './sources.ts';
 
 const COMMENT = /(?:^|\s)(?:\/\/|\/?\*|#)(.*)$/gm;
-/** An address like `docs/lab.md`, or a word in capitals before "section". Standards (RFC) are public. */
+/** An address like `docs/design/lab.md`, or a word in capitals before "section". Standards (RFC) are public. */
 const DOCUMENT = /[\w./-]*\w\.md\b|\b(?!RFC)[A-Z]{3,} section\b/g;
 
 /** Documents that comments mention and that this repository does not have. */
@@ -32,8 +32,8 @@ describe('documents that comments mention', () => {
       .join('\n');
     const path = 'manager/x.ts';
     expect(missingDocuments([{ path, text }])).toEqual([`${path}: NOTES.md`, `${path}: SPEC section`]);
-    expect(missingDocuments([{ path, text: '// README.md, docs/lab.md and RFC 7914 section 2' }])).toEqual(
-      [],
-    );
+    expect(
+      missingDocuments([{ path, text: '// README.md, docs/design/lab.md and RFC 7914 section 2' }]),
+    ).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ const PRINT_PARTS = `. test/long_parts.sh
   suite() { echo "$1" "\${@:5}"; }; gate() { echo "$1"; }; if_machines() { "\${@:2}"; }; qemu-system-aarch64() { :; }
   for name in "\${LONG_PARTS[@]}"; do long_part "$name"; done`;
 const TESTS = '--include=*.test.ts cli daemon manager shared test worker';
-/** This file, and two that run only with SKEIN_LAB_MACHINES=1 (docs/lab.md). */
+/** This file, and two that run only with SKEIN_LAB_MACHINES=1 (docs/design/lab.md). */
 const IN_NO_PART = ['test/lab/no_drop.test.ts', 'test/lab/speed.test.ts', 'test/support/long_parts.test.ts'];
 
 it('each part runs one step, and each file with a long form is in a part', async () => {
