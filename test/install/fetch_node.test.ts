@@ -1,5 +1,5 @@
 // deploy/fetch-node.sh, with a mirror in a folder.
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -21,8 +21,19 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const fetchNode = (...choice: readonly string[]) =>
   run(`${projectRoot}deploy/fetch-node.sh`, [target, ...choice], { env: mirror.env, mayFail: true });
 
-it('unpacks the newest release of the line', async () => {
-  expect(await fetchNode()).toMatchObject({ code: 0, stdout: `Node.js v24.1.0 is in ${target}/bin\n` });
+it('takes only the archive that deploy/node.sha256 names, whatever the mirror says', async () => {
+  const named = readFileSync(`${projectRoot}deploy/node.sha256`, 'utf8');
+  expect(named).toMatch(
+    /^\w{64} {2}node-(v[\d.]+)-linux-arm64\.tar\.gz\n\w{64} {2}node-\1-linux-x64\.tar\.gz\n$/,
+  );
+  const version = /v[\d.]+/.exec(named)?.[0] ?? '';
+  cpSync(mirror.archive, join(folder, version, `node-${version}-linux-${process.arch}.tar.gz`));
+  expect(await fetchNode()).toMatchObject({ code: 1, stderr: expect.stringContaining('published checksum') });
+  expect(existsSync(target)).toBe(false);
+});
+
+it('unpacks the newest release of a line', async () => {
+  expect(await fetchNode('24')).toMatchObject({ code: 0, stdout: `Node.js v24.1.0 is in ${target}/bin\n` });
 });
 
 it.each([
@@ -39,7 +50,10 @@ it.each([
 
 it('unpacks nothing of a changed archive', async () => {
   appendFileSync(mirror.archive, '\0');
-  expect(await fetchNode()).toMatchObject({ code: 1, stderr: expect.stringContaining('published checksum') });
+  expect(await fetchNode('24')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('published checksum'),
+  });
   expect(existsSync(target)).toBe(false);
 });
 
