@@ -9,7 +9,10 @@ if (folder === undefined || daemonHelp === undefined) {
   process.stderr.write('usage: node dist/cli/man/main.js FOLDER DAEMON_HELP\n');
   process.exitCode = 1;
 } else {
-  const date = new Date().toISOString().slice(0, 'YYYY-MM-DD'.length);
+  // deploy/package.sh gives the date, so that two builds have the same bytes.
+  const seconds = process.env['SOURCE_DATE_EPOCH'];
+  const built = seconds === undefined ? new Date() : new Date(Number(seconds) * 1_000);
+  const date = built.toISOString().slice(0, 'YYYY-MM-DD'.length);
   await mkdir(folder, { recursive: true });
   for (const { file, text } of [
     ...(await manPages(date)),

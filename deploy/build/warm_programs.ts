@@ -4,7 +4,7 @@
 //   node warm_programs.js FOLDER     FOLDER has skein's bin and dist
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MANAGER_NODE_ARGUMENTS } from '../../shared/protocol/manager_process.ts';
 import { loadAnew } from './uncached_script.ts';
@@ -34,7 +34,9 @@ async function warm(folder: string, runs: readonly (readonly string[])[], expect
       throw new Error(`${folder} ${words.join(' ')} did not print "${expected}": ${said}`);
     }
   }
-  writeFileSync(compiledFile, script.createCachedData());
+  // Hosts run this too. V8 does not check the code's content, so a power cut must not leave a part of it.
+  writeFileSync(`${compiledFile}.new`, script.createCachedData(), { flush: true });
+  renameSync(`${compiledFile}.new`, compiledFile);
 }
 
 /** Those in the first line of bin/skeind. */
