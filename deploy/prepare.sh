@@ -83,6 +83,7 @@ fi
 if [ "${1:-}" = --test ]; then
   ensure_packages docker-compose || say "docker-compose cannot be installed: its tests will be skipped"
   ensure_packages restic rclone || say "restic and rclone cannot be installed: the tests of backups will be skipped"
+  ensure_packages apt-utils gpg gpg-agent gpgv || say "apt-utils and gpg cannot be installed: the long run's tests of releases will fail"
   ensure_packages fuse3 || say "fuse3 cannot be installed: the test of volume plugins will be skipped"
   deploy/docker-tools.sh || say "Debian 13's docker compose and buildx cannot be fetched: their tests will be skipped"
   deploy/haproxy-3.sh || say "Debian 13's HAProxy cannot be fetched: the proxy will be tested with one version"

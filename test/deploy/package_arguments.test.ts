@@ -12,6 +12,9 @@ it.each([
   ['package.sh --arch=arm64', 2, 'usage:'],
   ['package.sh arm64', 1, 'run deploy/package.sh . arm64'],
   ['package.sh x86_64', 1, 'run deploy/package.sh . amd64'],
+  ['release.sh --help', 0, 'usage: deploy/release.sh FOLDER KEY URL'],
+  ['release.sh out', 2, 'usage:'],
+  ['release.sh out key example.org', 1, 'begin it with https://'],
   ['package-cli.sh --help', 0, 'usage: deploy/package-cli.sh [FOLDER]'],
   ['package-cli.sh -x', 2, 'usage:'],
 ])('%s ends with %i and makes no folder', (line, code, text) => {
