@@ -12,6 +12,8 @@ export interface PackageKind {
 export interface PackageFile extends PackageKind {
   readonly path: string;
   readonly version: string;
+  /** The file is a source for apt. The host fetches the package from that repository. */
+  readonly isSource?: boolean;
 }
 
 export interface Wishes {

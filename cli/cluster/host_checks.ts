@@ -10,7 +10,7 @@ import {
 } from './facts.ts';
 
 const OLDEST_KERNEL = '5.6';
-const ARCHITECTURES = ['amd64', 'arm64'];
+export const ARCHITECTURES = ['amd64', 'arm64'];
 /** The package, unpacked, and the 512 MiB below which the doctor calls a disk critical. */
 const NEEDED_BYTES = 2 ** 30;
 /** The doctor's limits for clocks. */
@@ -65,7 +65,9 @@ export function* systemProblems(host: HostFacts): Generator<string> {
 export function* packageProblems(host: HostFacts, packages: readonly PackageFile[]): Generator<string> {
   const version = packages[0]?.version ?? '';
   if (host.installed !== undefined && isOlder(version, host.installed.version)) {
-    yield `it has skein ${host.installed.version}, and the package is older: name a newer one with --package`;
+    yield packageFor(host, packages)?.isSource === true
+      ? `it has skein ${host.installed.version}, and this command is older: install the command of that release`
+      : `it has skein ${host.installed.version}, and the package is older: name a newer one with --package`;
   } else if (!needsPackage(host, version)) {
     return;
   } else if (packageFor(host, packages) === undefined) {

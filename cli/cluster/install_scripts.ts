@@ -1,6 +1,6 @@
 // The shell scripts that install a package on a host. They read the file from their input. Their arguments are its version,
 // its size and its processor.
-import type { PackageFormat } from './facts.ts';
+import type { PackageFile } from './facts.ts';
 
 /** Holds the version while an archive is unpacked, so that the next run repeats an install that was interrupted. */
 export const UNPACKING_MARK = '/usr/lib/skein/unpacking';
@@ -18,13 +18,27 @@ echo "has restic $(restic version 2>/dev/null | head -n 1)"
 echo "has haproxy $(haproxy -v 2>/dev/null | head -n 1)"`;
 
 /**
- * apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
+ * apt checks the repository's signature and the package's checksum. It uses lists of its own for that, so it needs no lock
+ * and asks no other repository. Only a source that has passed is put in place.
+ */
+const FETCH_DEB = `
+${receiveAs('skein.sources')}
+mkdir -p lists/partial && chmod -R a+rX .
+alone() {
+  apt-get -q -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts="$folder" -o Dir::State::Lists="$folder/lists" \\
+    -o Dir::Cache="$folder" "$@"
+}
+{ alone update --error-on=any && alone download "skein=$1" && mv skein_*.deb package.deb; } >fetched 2>&1 ||
+  { echo "apt could not fetch skein $1 from the repository:"; grep '^[EW]:' fetched | grep -v unsandboxed | head -n 4; exit 1; } >&2
+install -D -m 644 skein.sources /etc/apt/sources.list.d/skein.sources || exit`;
+
+/**
+ * Installs package.deb. apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
  * The second try is for a host with old package lists or an interrupted dpkg.
  * `apt-get update` does not wait for its lock, which cloud-init or apt-daily may hold at the first boot. So it is repeated.
  * Then come the programs that only some features need, each with its version. HAProxy comes without its own service.
  */
 const INSTALL_DEB = `
-${receiveAs('package.deb')}
 field() { dpkg-deb -f package.deb "$1"; }
 [ "$(field Package) $(field Version) $(field Architecture)" = "skein $1 $3" ] ||
   { echo "the file is not the package of skein $1 for $3" >&2; exit 1; }
@@ -77,12 +91,15 @@ umask 022
 [ -e ${UNPACKING_MARK} ] || [ ! -e /usr/lib/skein/package.json ] && enable='systemctl enable skeind.service' || enable=true
 {
   mkdir -p /usr/lib/skein && echo "$1" >${UNPACKING_MARK} && tar -C / -xzf package.tar.gz &&
+    { [ ! -x /usr/lib/skein/compile ] || /usr/lib/skein/compile; } &&
     groupadd --system --force docker && { /usr/bin/skeind --add-ssh-account || true; } &&
     systemctl daemon-reload && $enable && systemctl restart skeind.service && rm ${UNPACKING_MARK}
 } >said 2>&1 || { echo "the archive could not be installed:"; tail -n 12 said; exit 1; } >&2
 ${TELL_VERSIONS}`;
 
-export const INSTALL_SCRIPTS: Readonly<Record<PackageFormat, string>> = {
-  deb: INSTALL_DEB,
-  archive: INSTALL_ARCHIVE,
-};
+export function installScript({ format, isSource = false }: PackageFile): string {
+  if (format === 'archive') {
+    return INSTALL_ARCHIVE;
+  }
+  return (isSource ? FETCH_DEB : receiveAs('package.deb')) + INSTALL_DEB;
+}

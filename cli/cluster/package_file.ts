@@ -5,8 +5,8 @@ import { basename } from 'node:path';
 import { CliError, messageOf } from '../errors.ts';
 import { SKEIN_VERSION } from '../version.ts';
 import type { PackageFile } from './facts.ts';
-import { programWarnings } from './host_checks.ts';
-import { INSTALL_SCRIPTS } from './install_scripts.ts';
+import { ARCHITECTURES, programWarnings } from './host_checks.ts';
+import { installScript } from './install_scripts.ts';
 import type { Login } from './login.ts';
 
 /** The name tells version and processor, because this machine may have no dpkg. The host checks that it is true. */
@@ -15,53 +15,65 @@ const NAMES = [
   ['archive', /^skein-(\d.*)-linux-([a-z\d]+)\.tar\.gz$/],
 ] as const;
 
-/** @param named without any, the packages of this version in the current folder */
+/** deploy/release.sh writes it, with the address and the key of the repository. */
+const SOURCE = 'skein.sources';
+
+/** @param named without any, the packages of this version in the current folder, and its source for apt */
 export async function findPackages(named: readonly string[]): Promise<readonly PackageFile[]> {
   const paths =
     named.length > 0
       ? named
-      : (await readdir('.')).filter((name) => readName(name)?.version === SKEIN_VERSION);
+      : (await readdir('.')).filter((name) => readName(name)[0]?.version === SKEIN_VERSION);
   if (paths.length === 0) {
     throw new CliError(
-      `there is no package of skein ${SKEIN_VERSION} in this folder: name one with --package. deploy/package.sh makes them`,
+      `there is no package of skein ${SKEIN_VERSION} in this folder, and no ${SOURCE}: name one with --package. deploy/package.sh makes packages`,
     );
   }
-  const files = await Promise.all(paths.map(describe));
+  const files = (await Promise.all(paths.map(describe))).flat();
   if (new Set(files.map(({ version }) => version)).size > 1) {
     throw new CliError('the packages have different versions: name one version for all hosts');
   }
-  return files;
+  // A host takes the first that fits. A source goes first, because it also brings later releases.
+  return files.sort((one, other) => Number(other.isSource ?? false) - Number(one.isSource ?? false));
 }
 
-function readName(path: string): PackageFile | undefined {
+/** A source stands for the Debian packages of this command's version. */
+function readName(path: string): readonly PackageFile[] {
+  if (basename(path) === SOURCE) {
+    return ARCHITECTURES.map((architecture) => ({
+      path,
+      format: 'deb',
+      version: SKEIN_VERSION,
+      architecture,
+      isSource: true,
+    }));
+  }
   for (const [format, pattern] of NAMES) {
     const [, version, architecture] = pattern.exec(basename(path)) ?? [];
     if (version !== undefined && architecture !== undefined) {
-      return { path, format, version, architecture };
+      return [{ path, format, version, architecture }];
     }
   }
-  return undefined;
+  return [];
 }
 
-async function describe(path: string): Promise<PackageFile> {
-  const file = readName(path);
-  if (file === undefined) {
+async function describe(path: string): Promise<readonly PackageFile[]> {
+  const files = readName(path);
+  if (files.length === 0) {
     throw new CliError(
-      `cannot use ${path}: a package must be named skein_VERSION_ARCH.deb or skein-VERSION-linux-ARCH.tar.gz`,
+      `cannot use ${path}: a package must be named skein_VERSION_ARCH.deb, skein-VERSION-linux-ARCH.tar.gz or ${SOURCE}`,
     );
   }
   await access(path, constants.R_OK).catch((error: unknown) => {
     throw new CliError(`cannot read ${path}: ${messageOf(error)}`);
   });
-  return file;
+  return files;
 }
 
 /** @returns a warning for each further program that is missing or too old */
-export async function installPackage(
-  login: Login,
-  { path, format, version, architecture }: PackageFile,
-): Promise<readonly string[]> {
+export async function installPackage(login: Login, file: PackageFile): Promise<readonly string[]> {
+  const { path, format, version, architecture } = file;
   const { size } = await stat(path);
   const args = [version, String(size), architecture];
-  return programWarnings(await login.run(INSTALL_SCRIPTS[format], args, createReadStream(path)), format);
+  return programWarnings(await login.run(installScript(file), args, createReadStream(path)), format);
 }

@@ -18,7 +18,7 @@ export const UP_FLAGS = {
   format: OBJECT_FORMAT,
   'listen-port': unsigned("TCP port of new managers (default: the cluster's, or 2377)"),
   managers: unsigned('New hosts become managers until there are so many (default 3)'),
-  package: list('Debian package or tar archive, one for each kind of host (default: those in this folder)'),
+  package: list('skein.sources, or a package for each kind of host (default: those in this folder)'),
   restore: text('Bring back the cluster whose backups are at this target'),
   'ssh-config': text('Configuration file for ssh', 'F'),
   yes: toggle('Do not ask before the plan is carried out', 'y'),

@@ -16,9 +16,9 @@ const sorted = (names: readonly string[]) => [...new Set(names)].sort();
 /** A name that stands on both pages comes twice. */
 const listed = (form: RegExp) => pages.flatMap((page) => sorted(page.match(form) ?? [])).sort();
 
-/** A literal that ends with a dot is the prefix of several labels. */
+/** A literal that ends with a dot is the prefix of several labels. `skein.sources` is the name of a file. */
 function labelsIn(text: string): readonly string[] {
-  const literals = text.match(/(?<=')skein\.[a-z.-]+(?=')/g) ?? [];
+  const literals = text.match(/(?<=')skein\.(?!sources')[a-z.-]+(?=')/g) ?? [];
   return sorted(literals.map((label) => label.replace(/\.$/, '.NAME')));
 }
 
