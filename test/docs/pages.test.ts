@@ -53,13 +53,13 @@ function messages(text: string): readonly string[] {
 }
 
 it('links lead somewhere', () => {
-  const all = [README, 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages];
+  const all = [README, 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...pages];
   expect(all.flatMap((page) => brokenLinks(page, read(page)))).toEqual([]);
   expect(brokenLinks(README, '[a](docs/gone.md) [b](#nowhere)')).toHaveLength(2);
 });
 
 it('paths of the source exist', () => {
-  const all = [README, 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages];
+  const all = [README, 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...pages];
   expect(all.flatMap((page) => missingPaths(read(page)).map((path) => `${page}: ${path}`))).toEqual([]);
   expect(missingPaths('`cli/gone.ts`, `cli/NOUN/VERB.ts`, `cli/main.ts`')).toEqual(['cli/gone.ts']);
 });

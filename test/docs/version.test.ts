@@ -10,7 +10,7 @@ const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 it('the programs, the changelog and the names of packages have one version', () => {
   const newest = /^## (\d\S+)/m.exec(read('CHANGELOG.md'))?.[1];
   const packages = ['README.md', 'docs/operating.md', 'docs/move-from-swarm.md'].flatMap(
-    (page) => read(page).match(/(?<=skein[_-])\d+\.\d+\.\d+/g) ?? [],
+    (page) => read(page).match(/(?<=skein[_-]|releases\/)\d+\.\d+\.\d+/g) ?? [],
   );
   expect([...new Set([OF_COMMAND, OF_DAEMON, newest, ...packages])]).toEqual([
     JSON.parse(read('package.json')).version,
