@@ -36,13 +36,13 @@ export class Servers {
   }
 
   /** ssh then knows them as h1, h2 and so on, with the users root and admin. */
-  async start(): Promise<void> {
+  async start(suite = 'bookworm'): Promise<void> {
     const key = join(this.folder, 'key');
     await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
     let config = `IdentityFile ${key}\nIdentitiesOnly yes\nIdentityAgent none\nUserKnownHostsFile ${this.knownHosts}\n`;
     let known = '';
     for (const number of this.numbers) {
-      await this.control(number, 'up', 'bookworm');
+      await this.control(number, 'up', suite);
       known += `10.0.0.${number} ${await this.sh(number, SET_UP, await readFile(`${key}.pub`, 'utf8'))}\n`;
       config += `Host h${number}\n  HostName 10.0.0.${number}\n`;
     }

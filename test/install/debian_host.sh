@@ -6,6 +6,7 @@
 #   debian_host.sh exec COMMAND…        runs a command in it
 #   debian_host.sh put FILE…            copies files to its /root
 #   debian_host.sh down                 ends it and leaves nothing behind but the root
+# SKEIN_DEBIAN_PACKAGES names more packages for the root, with commas between them.
 # With SKEIN_DEBIAN_HOST=N, these commands mean the host hN at 10.0.0.N. Such hosts share a switch, and run sshd.
 # The switch is 10.0.0.254 in the network namespace LAB-debian-switch, and goes with the last of them.
 set -euo pipefail
@@ -24,6 +25,7 @@ else
   # Only the test of the package reads manual pages, and man-db indexes them after each install.
   INSTALLED+=,bash-completion,man-db
 fi
+INSTALLED+=${SKEIN_DEBIAN_PACKAGES:+,$SKEIN_DEBIAN_PACKAGES}
 # What the package depends on and recommends, HAProxy, and restic and rsync for servers. apt finds them on the host as if it had fetched them.
 FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic rsync})
 # Runs in a new root. apt's list keeps only the packages that are at hand, because each call of apt reads all of it.
