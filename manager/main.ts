@@ -10,7 +10,11 @@ import { returnFreeMemory } from '../shared/free_memory.ts';
 import { createLogger, type Logger } from '../shared/log.ts';
 import { StallAlarm } from '../shared/async/stall_alarm.ts';
 import type { Id } from '../shared/model/meta.ts';
-import type { ManagerConfig, ManagerReport } from '../shared/protocol/manager_process.ts';
+import {
+  MANAGER_BEHIND,
+  type ManagerConfig,
+  type ManagerReport,
+} from '../shared/protocol/manager_process.ts';
 import { systemRandom } from '../shared/random.ts';
 import { emptyCoreDumps } from './core_dump.ts';
 import { Manager } from './manager.ts';
@@ -66,6 +70,12 @@ function codeOf(error: unknown): string {
   return error instanceof SkeinError ? error.code : 'manager-failed';
 }
 
+/** A manager that is behind is no defect of skein, so a trace would only hide the advice. */
+function logTextOf(error: unknown): string {
+  const hasTrace = error instanceof Error && codeOf(error) !== MANAGER_BEHIND;
+  return hasTrace ? (error.stack ?? error.message) : errorMessage(error);
+}
+
 async function run(config: ManagerConfig, input: ReturnType<typeof createInterface>): Promise<void> {
   const log = createLogger(config.logLevel, { process: 'manager' });
   returnFreeMemory(systemClock, log, LARGE_BYTES);
@@ -77,10 +87,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
       onLock: (lockKey) => report({ event: 'lock', lockKey: Buffer.from(lockKey).toString('base64') }),
       handOver: handingOver(),
       onFatal: (error) => {
-        log.error(
-          { error: error instanceof Error ? (error.stack ?? error.message) : String(error) },
-          'the manager has failed and ends',
-        );
+        log.error({ error: logTextOf(error) }, 'the manager has failed and ends');
         report({ event: 'ended', code: codeOf(error), message: errorMessage(error) });
         if (!(error instanceof SkeinError)) {
           // An invariant is broken, so nothing else may run.
@@ -102,10 +109,7 @@ async function run(config: ManagerConfig, input: ReturnType<typeof createInterfa
     report({ event: 'ready', nodeId: manager.nodeId });
     new StallAlarm({ clock: systemClock, log, processorMs }).start();
   } catch (error) {
-    log.error(
-      { error: error instanceof Error ? (error.stack ?? error.message) : String(error) },
-      'the manager cannot start',
-    );
+    log.error({ error: logTextOf(error) }, 'the manager cannot start');
     report({
       event: 'failed',
       kind: error instanceof SkeinError ? error.kind : 'unavailable',

@@ -17,6 +17,7 @@ import { createIngressNetwork } from './allocator/ingress_network.ts';
 import { readBackup, replaceManagers, seedRaft } from './data/backups/restore.ts';
 import { createCluster, firstManager, type NewCluster } from './ca/bootstrap.ts';
 import { certifyOneself, needsOwnCertificate } from './ca/own_certificate.ts';
+import { managerBehind } from './raft/errors.ts';
 import { type MemberFile, readMember, writeMember } from './raft/member_file.ts';
 import { requireFreeDisk } from './free_disk.ts';
 import { hostAndPort } from '../shared/rpc/host_and_port.ts';
@@ -146,7 +147,15 @@ export class Manager implements Startable {
       member = await this.join(running, managers);
       await writeMember(this.config.directory, member);
     }
-    await running.startRaft(member, start.kind);
+    const { isBehind, ...sound } = member;
+    if (isBehind && start.kind !== 'force-new-cluster') {
+      throw managerBehind(identity.nodeId);
+    }
+    await running.startRaft(sound, start.kind);
+    if (isBehind) {
+      // The forced cluster has begun with this log, under a fresh raft id.
+      await writeMember(this.config.directory, sound);
+    }
     await this.renewExpired(running);
     await running.keeper.start();
     await running.local.start();

@@ -70,14 +70,15 @@ import type { HostWatch } from './hosts/host_watch.ts';
 import { hostLives, sendProbe } from './hosts/probe.ts';
 import { electionService } from './leader/elections.ts';
 import { ManagerMetrics } from './watch/metrics/manager_metrics.ts';
-import { raftStarting } from './raft/errors.ts';
+import { LostEntries } from './raft/core/types.ts';
+import { managerBehind, raftStarting } from './raft/errors.ts';
 import { raftProxy } from './raft_proxy.ts';
 import { logSettings, patience } from './raft_settings.ts';
 import { waitingForLeader } from './leader/leader_wait.ts';
 import { LockKeeper } from './autolock/lock_keeper.ts';
 import { LeaderLoops } from './leader/leader_loops.ts';
 import type { LogBroker } from './watch/logs/broker.ts';
-import type { MemberFile } from './raft/member_file.ts';
+import { type MemberFile, writeMember } from './raft/member_file.ts';
 import { Overview } from './watch/overview/overview.ts';
 import { ImageCatalog } from './images/catalog.ts';
 import { CopyKeeper } from './images/copy_keeper.ts';
@@ -386,7 +387,7 @@ export class RunningManager {
         transport: this.transport,
         stateMachine: this.store,
         defer: setImmediate,
-        onFatal,
+        onFatal: (error) => (error instanceof LostEntries ? this.endBehind(member) : onFatal(error)),
       },
       {
         first:
@@ -431,6 +432,14 @@ export class RunningManager {
 
   get leader(): boolean {
     return this.leads;
+  }
+
+  private endBehind(member: MemberFile): void {
+    const { onFatal } = this.dependencies;
+    writeMember(this.config.directory, { ...member, isBehind: true }).then(
+      () => onFatal(managerBehind(this.identity.get().nodeId)),
+      onFatal,
+    );
   }
 
   private isOwnNewRoot(change: StoreChange): boolean {

@@ -18,7 +18,7 @@ long_part() {
         daemon/api/containers/container_create.test.ts
       ;;
     simulator) gate simulator timeout --foreground $PART_SECONDS npm run --silent sim -- --from 13 --seeds 400 ;;
-    raft) on_daemons test/cluster/{force,force_members,kill9}.test.ts ;;
+    raft) on_daemons test/cluster/{force,force_members,kill9,manager_snapshot}.test.ts ;;
     networks) on_daemons test/cluster/{encrypted,host_loss,host_shapes,names_under_load,network_chaos,propagation}.test.ts ;;
     load) on_daemons test/cluster/{container_chaos,figures,no_drop}.test.ts ;;
     domains) on_daemons test/cluster/{alerts,certificates,dns_challenge,domains,roles}.test.ts ;;

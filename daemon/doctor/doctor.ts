@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import type { FindingList } from '../../shared/api/findings.ts';
 import { withTimeLimit } from '../../shared/async/time_limit.ts';
+import { behindFinding } from '../../shared/doctor/cluster_checks.ts';
 import type { NodeFacts } from '../../shared/doctor/facts.ts';
 import { READ_LOG } from '../../shared/doctor/finding.ts';
 import { writeFindings } from '../../shared/doctor/finding_list.ts';
@@ -62,6 +63,8 @@ export class Doctor {
     } as const;
     if (node.status().state === 'locked') {
       findings.push({ ...cutOff, problem: 'This manager is locked.', command: 'skein swarm unlock' });
+    } else if (facts.isManagerBehind) {
+      findings.push(behindFinding(name, node.status().nodeId));
     } else if (managerProblem !== undefined) {
       findings.push({ ...cutOff, problem: managerProblem });
     } else if (connection?.state === 'disconnected' && connection.isRemoved) {

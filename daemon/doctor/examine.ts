@@ -86,6 +86,7 @@ export async function examine(
     dockerSettings: await dockerSettings(),
     sshProblem: await sshProblem(),
     ...(dnsHookProblem !== undefined && { dnsHookProblem }),
+    ...(node.status().isManagerBehind && { isManagerBehind: true }),
     siteAnswers: accessLog.answers().slice(0, MAX_FACTS),
     endedAt: clock.now(),
   };

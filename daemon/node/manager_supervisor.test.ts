@@ -1,6 +1,8 @@
 // A manager that was one before is started again until it works, and is given the time that its log takes.
 import { expect, it } from 'vitest';
+import { SkeinError } from '../../shared/errors.ts';
 import { silentLogger } from '../../shared/log.ts';
+import { MANAGER_BEHIND } from '../../shared/protocol/manager_process.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { ManagerSupervisor } from './manager_supervisor.ts';
 import type { NodeState } from './state_file.ts';
@@ -62,4 +64,15 @@ it('a manager that cannot start is started again after longer and longer waits',
   expect(starts).toHaveLength(2);
   await clock.advance(500);
   expect(starts).toHaveLength(3);
+});
+
+it('a manager whose log has lost entries is not started again', async () => {
+  const { clock, starts, supervisor } = supervised();
+  const resuming = supervisor.resume(state as unknown as NodeState);
+  starts[0]?.fail(new SkeinError('conflict', MANAGER_BEHIND, 'join again'));
+  await resuming;
+  await clock.advance(600_000);
+  expect([starts.length, supervisor.isBehind, supervisor.error]).toEqual([1, true, 'join again']);
+  await supervisor.stop();
+  expect(supervisor.isBehind).toBe(false);
 });

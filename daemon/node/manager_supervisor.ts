@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { BackOff } from '../../shared/async/back_off.ts';
 import { endsWithin } from '../../shared/async/time_limit.ts';
 import type { Clock, Timer } from '../../shared/clock.ts';
-import { errorMessage } from '../../shared/errors.ts';
+import { errorMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import type { Id } from '../../shared/model/meta.ts';
 import type { BackupService } from '../../shared/protocol/backup.ts';
@@ -17,7 +17,11 @@ import type { AccessFeedService, AccessService } from '../../shared/protocol/acc
 import type { AlertService } from '../../shared/protocol/alerts.ts';
 import type { FindingService } from '../../shared/protocol/findings.ts';
 import type { OverviewService } from '../../shared/protocol/overview.ts';
-import type { ManagerConfig, ManagerStart } from '../../shared/protocol/manager_process.ts';
+import {
+  MANAGER_BEHIND,
+  type ManagerConfig,
+  type ManagerStart,
+} from '../../shared/protocol/manager_process.ts';
 import type { CallContext } from '../../shared/protocol/peer.ts';
 import type { RaftMembershipService } from '../../shared/protocol/raft.ts';
 import { addressesOf, type NodeState } from './state_file.ts';
@@ -90,6 +94,7 @@ export class ManagerSupervisor {
   private readonly backOff = new BackOff({ firstMs: RETRY_FIRST_MS, lastMs: RETRY_LAST_MS });
   private failure = '';
   private ready = false;
+  private behind = false;
 
   constructor(dependencies: ManagerSupervisorDependencies, options: ManagerSupervisorOptions) {
     this.dependencies = dependencies;
@@ -114,6 +119,11 @@ export class ManagerSupervisor {
     return this.failure;
   }
 
+  /** The manager's log has lost entries, so it is not started again. */
+  get isBehind(): boolean {
+    return this.behind;
+  }
+
   /** @throws SkeinError with the manager's own code when it cannot start; it is not tried again */
   async start(state: NodeState, start: ManagerStart): Promise<Id> {
     const lockKey = this.options.lockKey();
@@ -135,14 +145,19 @@ export class ManagerSupervisor {
     return nodeId;
   }
 
-  /** As `start`, but a failure is noted and tried again until it works or `stop` is called. */
+  /** As `start`, but a failure is noted and tried again until it works, is behind, or `stop` is called. */
   async startInsistently(state: NodeState, start: ManagerStart): Promise<void> {
     this.wanted = state;
     try {
       await this.start(state, start);
     } catch (error) {
       this.failure = errorMessage(error);
-      this.restartLater('the manager cannot start; trying again');
+      this.behind = error instanceof SkeinError && error.code === MANAGER_BEHIND;
+      if (this.behind) {
+        this.dependencies.log.error({ error: this.failure }, 'the manager stays off');
+      } else {
+        this.restartLater('the manager cannot start; trying again');
+      }
     }
   }
 
@@ -164,6 +179,7 @@ export class ManagerSupervisor {
     this.connection?.close();
     this.connection = undefined;
     this.failure = '';
+    this.behind = false;
   }
 
   /** Removes raft's state, because this node is no longer a member. Call it after `stop`. */

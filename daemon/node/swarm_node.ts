@@ -160,6 +160,7 @@ export class SwarmNode implements NodeBackend, Startable {
       nodeAddress: membership === undefined ? '' : hostOf(membership.state.advertiseAddress),
       clusterId: identity?.clusterId ?? '',
       controlAvailable: membership !== undefined && this.manager.local !== undefined,
+      ...(this.manager.isBehind && { isManagerBehind: true }),
       error: this.manager.error,
       remoteManagers: membership?.state.managers ?? [],
     };

@@ -1,5 +1,7 @@
 // The error codes of raft, and what each one means for the caller.
+import { BEHIND_CAUSE, rejoinCommand } from '../../shared/doctor/finding.ts';
 import { SkeinError } from '../../shared/errors.ts';
+import { MANAGER_BEHIND } from '../../shared/protocol/manager_process.ts';
 import type { RaftMember } from '../../shared/protocol/raft.ts';
 import { MAJORITY_HINT } from '../../shared/rpc/errors.ts';
 
@@ -110,5 +112,14 @@ export function raftStopped(cause?: unknown): SkeinError {
     'raft-stopped',
     'consensus on this manager has stopped',
     cause === undefined ? {} : { cause },
+  );
+}
+
+/** `manager-behind`: this member has forgotten entries, and perhaps votes. It must never count again. */
+export function managerBehind(nodeId: string): SkeinError {
+  return new SkeinError(
+    'conflict',
+    MANAGER_BEHIND,
+    `${BEHIND_CAUSE} Run this on another manager: ${rejoinCommand(nodeId)}`,
   );
 }

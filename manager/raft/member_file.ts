@@ -10,6 +10,8 @@ export interface MemberFile {
   readonly raftId: number;
   /** The members at the time of the join. */
   readonly members: readonly RaftMember[];
+  /** A leader has shown that the log lost entries. The next leader would not know, so the member remembers it. */
+  readonly isBehind?: true;
 }
 
 const NAME = 'member.json';

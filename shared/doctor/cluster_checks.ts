@@ -19,7 +19,15 @@ import { checkChannels } from './alert_checks.ts';
 import { checkData, removalAdvice } from './data_checks.ts';
 import { checkDomains } from './domain_checks.ts';
 import { MAX_FACTS } from './facts.ts';
-import { DAY_MS, expiryText, type Finding, READ_LOG, START_DAEMON } from './finding.ts';
+import {
+  BEHIND_CAUSE,
+  DAY_MS,
+  expiryText,
+  type Finding,
+  READ_LOG,
+  rejoinCommand,
+  START_DAEMON,
+} from './finding.ts';
 import { checkLoneImages } from './image_checks.ts';
 import { asideFinding, checkMirrors } from './mirror_checks.ts';
 import { checkPlugins } from './plugin_checks.ts';
@@ -124,6 +132,8 @@ function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Findi
       node: nameOf(node),
       problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.`,
       command: node.id === answeringNodeId ? READ_LOG : START_DAEMON,
+      // Its skeind runs. Its raft files may be damaged, or those of an earlier member.
+      ...(node.status.state === 'ready' && { otherwise: [rejoinCommand(referenceOf(node, nodes))] }),
     }),
   );
   const change = (verb: string, some: readonly Node[]) =>
@@ -153,6 +163,39 @@ function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Findi
     });
   }
   return findings;
+}
+
+/** @param reference names the node in a command */
+export function behindFinding(name: string, reference: string): Finding {
+  return {
+    kind: 'manager-behind',
+    severity: 'critical',
+    check: 'managers',
+    node: '',
+    subject: { kind: 'node', name },
+    problem: `${BEHIND_CAUSE} Run this on another manager.`,
+    command: rejoinCommand(reference),
+  };
+}
+
+/**
+ * Puts the cause in place of its symptoms: the manager is unreachable, and its port is silent. Only an unreachable manager
+ * gets this finding, because a captured worker must not make the doctor advise its promotion.
+ * @param behind the nodes which say that their manager is behind
+ */
+export function withBehindManagers(
+  findings: readonly Finding[],
+  behind: readonly Node[],
+  nodes: readonly Node[],
+): readonly Finding[] {
+  const lost = behind.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
+  const names = new Set(lost.map(nameOf));
+  const isSymptom = ({ kind, aspect, node }: Finding) =>
+    names.has(node) && (kind === 'manager-unreachable' || (kind === 'port-closed' && aspect === 'tcp'));
+  return [
+    ...lost.map((node) => behindFinding(nameOf(node), referenceOf(node, nodes))),
+    ...findings.filter((finding) => !isSymptom(finding)),
+  ];
 }
 
 /** The host name if it is plain and names no other node. */

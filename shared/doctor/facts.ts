@@ -94,6 +94,8 @@ export interface NodeFacts {
   readonly sshProblem?: SshProblem | undefined;
   /** Why this manager could not run the hook of `--acme-dns`. */
   readonly dnsHookProblem?: string;
+  /** Its manager stays off, because its raft log has lost entries. */
+  readonly isManagerBehind?: true;
   /** Of the services with recent requests, the worst first. */
   readonly siteAnswers?: readonly SiteAnswers[];
 }
@@ -136,6 +138,7 @@ export function readNodeFacts(json: unknown): NodeFacts {
     }),
     sshProblem: SSH_PROBLEMS.find((one) => one === fields.string('sshProblem')),
     ...(fields.has('dnsHookProblem') && { dnsHookProblem: text(fields.string('dnsHookProblem')) }),
+    ...(fields.boolean('isManagerBehind') && { isManagerBehind: true }),
     ...(fields.has('siteAnswers') && {
       siteAnswers: fields
         .objects('siteAnswers')

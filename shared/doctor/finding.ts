@@ -77,6 +77,13 @@ export const READ_LOG = 'journalctl -u skeind -n 50';
 export const START_DAEMON = 'systemctl start skeind && skein doctor';
 export const SET_CLOCK = 'timedatectl set-ntp true';
 export const DAY_MS = 86_400_000;
+export const BEHIND_CAUSE =
+  "The manager's raft log has lost entries, as after a return to a snapshot of its disk. So the manager stays off until it joins again. The node's containers and data stay.";
+
+/** The node deletes its raft log, and joins under a fresh raft id. */
+export function rejoinCommand(node: string): string {
+  return `skein node demote ${node} && skein node promote ${node}`;
+}
 
 export function spanText(ms: number): string {
   const units = [

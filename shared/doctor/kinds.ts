@@ -7,6 +7,7 @@ export const KINDS = {
   'node-cut-off': 'cannot reach the leader',
 
   'manager-unreachable': 'has trouble with a manager',
+  'manager-behind': 'has trouble with a manager',
   'manager-count': 'has an unsafe number of managers',
 
   'disk-short': 'is short of disk space',

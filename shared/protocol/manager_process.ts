@@ -107,3 +107,6 @@ export type ManagerReport =
     }
   /** The manager failed after it was ready, and ends. */
   | { readonly event: 'ended'; readonly code: string; readonly message: string };
+
+/** The error code of a manager whose log lacks entries that it had confirmed. Starting it again cannot help. */
+export const MANAGER_BEHIND = 'manager-behind';

@@ -69,6 +69,16 @@ it.each(Object.entries(ROWS))('%s is told in each place, and its advice ends it'
   expect(messages).toEqual(isAlert ? [`${severity.toUpperCase()}: ${title}`, `Resolved: ${title}`] : []);
 });
 
+it('manager-behind hides its symptoms, and a worker cannot claim it', async () => {
+  const scene = new WatchedScene();
+  await scene.start();
+  onTestFinished(() => scene.stop());
+  scene.facts.set('n2', () => ({ isManagerBehind: true }));
+  expect((await views(scene)).findings).toEqual([]);
+  await NODE_ROWS['manager-behind']?.provoke(scene);
+  expect((await views(scene)).findings.map(({ Kind }) => Kind)).toEqual(['manager-behind']);
+});
+
 // No leader can list this one, so only the node's own doctor shows it.
 it('node-cut-off is told by the doctor of a locked manager, until it is unlocked', async () => {
   const node = { state: 'locked', standing: () => undefined, status: () => ({ state: node.state }) };

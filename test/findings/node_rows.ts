@@ -47,6 +47,19 @@ export const NODE_ROWS: Rows = {
     command: START,
     mend: (scene) => scene.makeManager('n2'),
   },
+  'manager-behind': {
+    async provoke(scene) {
+      const silentPeers = [{ nodeId: 'n2', protocol: 'tcp', port: 2377, address: '10.0.0.2' }] as const;
+      scene.facts.set('n1', () => ({ silentPeers }));
+      scene.facts.set('n2', () => ({ isManagerBehind: true }));
+      await scene.makeManager('n1');
+      await scene.makeManager('n2', 'unreachable');
+      await scene.makeManager('n3');
+    },
+    title: 'critical: node n2 has trouble with a manager',
+    command: 'skein node demote n2 && skein node promote n2',
+    mend: (scene) => scene.facts.clear(),
+  },
   'manager-count': {
     provoke: (scene) => Promise.all([scene.makeManager('n1'), scene.makeManager('n2')]),
     title: 'warning: the cluster has an unsafe number of managers',

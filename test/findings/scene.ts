@@ -121,6 +121,8 @@ export class WatchedScene extends DataScene {
   protected override async call(command: string, words: readonly string[]): Promise<unknown> {
     const last = words.at(-1) ?? '';
     switch (command) {
+      case 'node demote':
+        return this.editNode(last, ({ spec }) => ({ spec: { ...spec, desiredRole: 'worker' } }));
       case 'node promote':
         return Promise.all(words.map((id) => this.makeManager(id)));
       case 'service rollback':

@@ -4,7 +4,7 @@ import { confirmReads } from './read_index.ts';
 import { askForPosition, broadcastAppend, sendAppends, sendOneAppend } from './sending.ts';
 import type { RaftState } from './state.ts';
 import { finishTransferIfCaughtUp } from './transfer.ts';
-import { assertCore, type MessageOf } from './types.ts';
+import { LostEntries, type MessageOf } from './types.ts';
 
 // ---- follower ----
 
@@ -32,7 +32,9 @@ export function handleAppend(state: RaftState, message: MessageOf<'append'>): vo
 }
 
 export function handleHeartbeat(state: RaftState, message: MessageOf<'heartbeat'>): void {
-  assertCore(message.commit <= state.log.lastIndex, 'a heartbeat commits what this member lost');
+  if (message.commit > state.log.lastIndex) {
+    throw new LostEntries();
+  }
   state.log.commitTo(message.commit);
   state.send(message.from, { kind: 'heartbeat-response', readSequence: message.readSequence });
 }

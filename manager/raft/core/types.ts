@@ -195,3 +195,10 @@ export function assertCore(condition: boolean, message: string): asserts conditi
     throw new Error(`raft invariant broken: ${message}`);
   }
 }
+
+/** The one broken invariant that a person can cause: the member's disk went back to an earlier state. */
+export class LostEntries extends Error {
+  constructor() {
+    super('raft invariant broken: a heartbeat commits what this member lost');
+  }
+}

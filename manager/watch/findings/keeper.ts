@@ -5,6 +5,7 @@ import { endsWithin } from '../../../shared/async/time_limit.ts';
 import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import { WorkQueue } from '../../../shared/async/work_queue.ts';
 import type { FindingList } from '../../../shared/api/findings.ts';
+import { withBehindManagers } from '../../../shared/doctor/cluster_checks.ts';
 import { writeFindings } from '../../../shared/doctor/finding_list.ts';
 import { checkAnswers } from '../../../shared/doctor/site_checks.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
@@ -98,10 +99,11 @@ export class FindingKeeper implements FindingService, Startable {
     const { store, clock } = this.dependencies;
     const ofNodes = this.rounds.judge();
     const ofAnswers = checkAnswers(ofStore.domains, ofNodes.siteAnswers, ofStore.findings);
+    const findings = [...ofAnswers, ...ofStore.findings, ...ofNodes.findings];
     return {
       ...ofStore,
       ...ofNodes,
-      findings: [...ofAnswers, ...ofStore.findings, ...ofNodes.findings],
+      findings: withBehindManagers(findings, ofNodes.behind, [...store.view.all('node')]),
       upTo: version === store.version ? clock.monotonic() : at,
     };
   }

@@ -41,6 +41,8 @@ export interface NodeFindings {
   readonly findings: readonly Finding[];
   /** Of all entry nodes. Only the domains of the store tell what they mean. */
   readonly siteAnswers: readonly SiteAnswers[];
+  /** The nodes which say that their manager is behind. */
+  readonly behind: readonly Node[];
   readonly examinedNodes: number;
   /** Host names. */
   readonly unexamined: ReadonlySet<string>;
@@ -86,6 +88,7 @@ export class NodeRounds {
         ...checkPorts(examined, ({ nodeId }) => names.get(nodeId)),
       ],
       siteAnswers: examined.flatMap(({ facts }) => facts.siteAnswers ?? []),
+      behind: ready.filter(({ id }) => this.answers.get(id)?.examined?.facts.isManagerBehind),
       examinedNodes: examined.length,
       unexamined: new Set(silent.map(nameOf)),
       freeBytesOf: (nodeId) => this.answers.get(nodeId)?.examined?.facts.disk.freeBytes,
