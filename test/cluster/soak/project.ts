@@ -11,6 +11,7 @@ export interface ComposeFile {
 
 export interface Deploy extends Typing {
   readonly stack?: string;
+  readonly service?: string;
   readonly flags?: string;
   /** These hold for this deploy only. */
   readonly variables?: Readonly<Record<string, string>>;
@@ -66,7 +67,7 @@ export class Project {
     return this.terminal.attempt(this.deployLine(how), { isCi: true, ...how });
   }
 
-  private deployLine({ stack = this.stack, flags = '', variables, override }: Deploy): string {
+  private deployLine({ stack = this.stack, service, flags = '', variables, override }: Deploy): string {
     const files = ['compose.yml'];
     if (override !== undefined) {
       const name = `override-${this.fresh()}.yml`;
@@ -75,7 +76,8 @@ export class Project {
     }
     const settings = Object.entries({ ...this.variables, ...variables }).map((pair) => pair.join('='));
     const named = files.map((file) => `-c ${file}`).join(' ');
-    const command = `skein stack deploy ${named} -q -y --prune --timeout 8m ${flags} ${stack}`;
+    const scope = service === undefined ? '--prune' : `--service ${service}`;
+    const command = `skein stack deploy ${named} -q -y ${scope} --timeout 8m ${flags} ${stack}`;
     return `cd ${this.folder} && ${settings.join(' ')} ${command}`;
   }
 }

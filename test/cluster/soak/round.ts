@@ -193,11 +193,8 @@ export class Rounds {
     if (!/^ci\b/m.test(stdout)) {
       await terminal.type(addGrantLine(this.world));
     }
-    if (stdout.split('\n').includes(SECOND_STACK)) {
-      await terminal.type(`skein stack rm -y ${SECOND_STACK}`);
-    }
-    if (stdout.split('\n').includes(CHECK_STACK)) {
-      await terminal.type(`skein stack rm -y --volumes ${CHECK_STACK}`);
+    for (const stack of [SECOND_STACK, CHECK_STACK].filter((one) => stdout.split('\n').includes(one))) {
+      await terminal.type(`skein stack rm -y ${stack}`);
     }
   }
 }

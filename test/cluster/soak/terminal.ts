@@ -9,7 +9,7 @@ import { HOSTS, type Machines } from './machines.ts';
 import type { Transcript } from './transcript.ts';
 
 const COMMAND_MS = 600_000;
-const SHOWN_LINES = 14;
+const SHOWN_LINES = 20;
 
 export interface Typing {
   readonly host?: Host;

@@ -40,6 +40,7 @@ export async function judgeRestore(world: World, { application, ledger, project 
       );
     }
   } finally {
-    await terminal.attempt(`skein stack rm -y --volumes ${CHECK_STACK}`);
+    await terminal.attempt(`skein stack rm -y ${CHECK_STACK}`);
+    await terminal.attempt(`skein volume rm --node ${node} ${application.volumes.map(copyOf).join(' ')}`);
   }
 }

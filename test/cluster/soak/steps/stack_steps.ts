@@ -82,20 +82,17 @@ async function renameStack({ terminal }: World, { writer }: Targets): Promise<vo
     key,
     { name: `${project.stack}_${key}`, external: true },
   ]);
-  const { code } = await project.attemptDeploy({
+  await project.deploy({
     isCi: false,
     stack: SECOND_STACK,
-    flags: `-d --service ${databaseKey(writer)}`,
+    service: databaseKey(writer),
+    flags: '-d',
     override: { volumes: Object.fromEntries(volumes) },
   });
   try {
-    if (code === 0) {
-      await eventually('the second server waits', WAIT_MS, async () =>
-        (await terminal.quietly(`skein stack ps --no-trunc ${SECOND_STACK}`)).stdout.includes(
-          'second server',
-        ),
-      );
-    }
+    await eventually('the second server waits', WAIT_MS, async () =>
+      (await terminal.quietly(`skein stack ps --no-trunc ${SECOND_STACK}`)).stdout.includes('second server'),
+    );
   } finally {
     await terminal.attempt(`skein stack rm -y ${SECOND_STACK}`);
   }

@@ -8,6 +8,9 @@ import { type Endpoint, type NetworkJson, type World, bare } from './world.ts';
 /** Of ids, in the names of links and namespaces. */
 const SHORT_ID = 12;
 
+/** The proxy has a link in the network, and an address that its node has given. */
+const PROXY_FACTS = ['link t-entry', 'way to the node nowhere', 'hairpin 169.254.255.1'];
+
 const short = (id: string): string => id.slice(0, SHORT_ID);
 const addressesOn = (endpoints: readonly Endpoint[], { Id }: NetworkJson): string[] =>
   endpoints.flatMap(({ addresses }) => addresses.get(Id) ?? []);
@@ -15,9 +18,10 @@ const addressesOn = (endpoints: readonly Endpoint[], { Id }: NetworkJson): strin
 export function storeFacts(world: World, host: Host): string[] {
   const here = world.endpoints.filter((endpoint) => endpoint.host === host);
   const networks = world.networks.filter(
-    (network) => network.Ingress || addressesOn(here, network).length > 0,
+    (network) => network.Ingress || hasProxy(world, network) || addressesOn(here, network).length > 0,
   );
   return [
+    ...(networks.some((network) => hasProxy(world, network)) ? ['entry'] : []),
     ...here.flatMap(({ id, addresses }) => [
       id,
       ...[...addresses.values()].flat().map((address) => `${id}: address ${address}`),
@@ -32,21 +36,31 @@ export function storeFacts(world: World, host: Host): string[] {
   ];
 }
 
+/** This holds while each host is an entry node, and each service with a domain has one overlay. */
+function hasProxy({ services }: World, network: NetworkJson): boolean {
+  return services.some(
+    (service) =>
+      'skein.domain' in Object(service.Spec['Labels']) &&
+      !network.Ingress &&
+      virtualOn(service, network).length > 0,
+  );
+}
+
 function networkFacts(world: World, network: NetworkJson, host: Host): string[] {
   const { endpoints, hosts, services } = world;
   const members = endpoints.filter(({ addresses }) => addresses.has(network.Id));
   const gateways = (network.IPAM.Config ?? []).map(({ Gateway }) => bare(Gateway));
   const families = new Set(gateways.map(familyOf));
+  const isEverywhere = network.Ingress || hasProxy(world, network);
   const peers = [...hosts]
-    .filter(
-      ([other]) => other !== host && (network.Ingress || members.some((member) => member.host === other)),
-    )
+    .filter(([other]) => other !== host && (isEverywhere || members.some((member) => member.host === other)))
     .map(([, address]) => address);
   const towardsEach = (fact: string): string[] =>
     peers.flatMap((peer) => Array.from(families, (family) => `${fact} ${peer}, ${family}`));
   return [
     'link vxlan0',
     ...(network.Internal ? [] : ['link up']),
+    ...(hasProxy(world, network) ? PROXY_FACTS : []),
     ...[...gateways, ...services.flatMap((service) => virtualOn(service, network))].map(
       (address) => `address ${address}`,
     ),
