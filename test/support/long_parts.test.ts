@@ -8,7 +8,8 @@ const inProject = (script: string, mayFail = false) =>
 const linesOf = async (script: string) => (await inProject(script)).stdout.trim().split('\n');
 
 const PRINT_PARTS = `. test/long_parts.sh
-  suite() { echo "$1" "\${@:5}"; }; gate() { echo "$1"; }; if_machines() { "\${@:2}"; }; qemu-system-aarch64() { :; }
+  suite() { echo "$1" "\${@:5}"; }; if_machines() { "\${@:2}"; }; qemu-system-aarch64() { :; }
+  gate() { [[ $1 = "images of "* ]] || echo "$1"; }
   for name in "\${LONG_PARTS[@]}"; do long_part "$name"; done`;
 const TESTS = '--include=*.test.ts cli daemon manager shared test worker';
 /** This file, and two that run only with SKEIN_LAB_MACHINES=1 (docs/design/lab.md). */
