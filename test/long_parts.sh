@@ -1,7 +1,7 @@
 # The parts of `test/run.sh long`. Each has an hour, and needs no other part. test/run.sh sources this file.
 # shellcheck shell=bash
 PART_SECONDS=3600
-LONG_PARTS=(units simulator raft networks load domains data upgrades compat install operator-{1..5} soak-{1..3}
+LONG_PARTS=(units simulator raft networks load domains data recipes upgrades compat install operator-{1..5} soak-{1..3}
   kernels arm64 mirror-commands mirror-upgrade mirror-faults-{1..6})
 OPERATOR_SEEDS_OF_A_PART=4
 
@@ -23,6 +23,10 @@ long_part() {
     load) on_daemons test/cluster/{container_chaos,figures,no_drop}.test.ts ;;
     domains) on_daemons test/cluster/{alerts,certificates,dns_challenge,domains,roles}.test.ts ;;
     data) on_daemons test/cluster/{backup_disaster,backup_leader,backup_volumes,database,stack,stack_daily,stack_pushes,volume_move}.test.ts ;;
+    recipes)
+      gate "images of $part" deploy/soak-images.sh gitea postgres-debian{12,13}
+      on_daemons test/cluster/recipes.test.ts
+      ;;
     upgrades) on_daemons test/cluster/upgrade/ ;;
     compat) on_daemons test/compat/ ;;
     install) on_daemons test/install/ ;;
