@@ -45,7 +45,9 @@ export async function followAdvice(world: World, finding: FindingJson): Promise<
   const mend = mendOf(finding);
   transcript.note(`the doctor says: ${finding.Severity}, ${finding.Title}\n${finding.Problem}`);
   try {
-    const host = HOSTS.find((one) => one === finding.Node && mend !== undefined && mend === finding.Command);
+    const absent = await world.members.absent();
+    const named = HOSTS.find((one) => one === finding.Node && mend === finding.Command);
+    const host = named ?? world.pick(HOSTS.filter((one) => !absent.includes(one)));
     for (const part of (mend === undefined ? linesOf(finding) : [mend]).flatMap(partsOf)) {
       await typeAdvised(world, part, host);
     }
@@ -61,9 +63,8 @@ export async function followAdvice(world: World, finding: FindingJson): Promise<
   }
 }
 
-async function typeAdvised(world: World, line: string, host: Host | undefined): Promise<void> {
+async function typeAdvised(world: World, line: string, host: Host): Promise<void> {
   const [, verb] = GIVES_UP.exec(line) ?? [];
-  const typing = { input: 'y\n', ...(host !== undefined && { host }) };
   if (line === 'skein doctor') {
     // Its exit code says that there is a finding.
     return;
@@ -75,7 +76,7 @@ async function typeAdvised(world: World, line: string, host: Host | undefined): 
     world.transcript.complain('advice', `no data was destroyed, but the first way out is \`${line}\``);
   }
   const choiceMs = Date.now();
-  const { stdout, stderr } = await world.terminal.type(line, typing);
+  const { stdout, stderr } = await world.terminal.type(line, { host, input: 'y\n' });
   if (verb !== undefined) {
     noteChoice(world, line, `${stdout}${stderr}`, choiceMs);
   }

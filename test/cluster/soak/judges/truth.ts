@@ -18,7 +18,11 @@ export interface Sight {
 
 export async function look({ members, terminal, visitors }: World): Promise<Sight> {
   const served = await Promise.all(visitors.map((visitor) => visitor.isServed()));
-  const { Findings } = await terminal.read<FindingList>('/skein/doctor', 'POST');
+  // A host whose manager does not work examines only itself. The next question goes to another one.
+  const { Findings } = await eventually('a report on the whole cluster', AGREE_MS, async () => {
+    const list = await terminal.read<FindingList>('/skein/doctor', 'POST');
+    return list.Scope === 'cluster' && list;
+  });
   return {
     down: visitors.filter((_, index) => !served[index]),
     absent: await members.absent(),
