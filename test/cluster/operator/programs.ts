@@ -9,6 +9,8 @@ export interface Program {
   readonly name: 'postgres' | 'mariadb';
   /** The image's `VOLUME`. */
   readonly folder: string;
+  /** The lines of a Dockerfile that start the server without a password. */
+  readonly changes: readonly string[];
   /** Takes one statement as a further argument, and sends it by TCP. */
   readonly client: readonly string[];
   /** Lasts longer than the health check waits. */
@@ -19,12 +21,14 @@ export const PROGRAMS: readonly Program[] = [
   {
     name: 'postgres',
     folder: DATA_FOLDERS.postgres,
+    changes: ['ENV POSTGRES_HOST_AUTH_METHOD=trust', 'CMD ["postgres"]'],
     client: ['/postgres/bin/psql', '-h', '127.0.0.1', '-U', 'postgres', '-qAtc'],
     slowStatement: 'select pg_sleep(2)',
   },
   {
     name: 'mariadb',
     folder: DATA_FOLDERS.mariadb,
+    changes: ['ENV MARIADB_DATABASE=app', 'CMD ["mariadbd"]'],
     client: ['/usr/bin/mariadb', '-h', '127.0.0.1', '-u', 'root', '-D', 'app', '-BNe'],
     slowStatement: 'select sleep(2)',
   },
@@ -46,10 +50,7 @@ export async function packImage(program: Program, directory: string): Promise<re
   for (const applet of (await run('busybox', ['--list'])).stdout.trim().split('\n')) {
     await symlink('/bin/busybox', join(added, 'busybox', applet));
   }
-  await copyFile(
-    `${projectRoot}test/cluster/operator/image/${program.name}.sh`,
-    join(added, 'entrypoint.sh'),
-  );
+  await copyFile(`${projectRoot}deploy/images/${program.name}/entrypoint.sh`, join(added, 'entrypoint.sh'));
   const statements = [
     'create table written (id integer primary key)',
     program.slowStatement,
@@ -63,6 +64,7 @@ export async function packImage(program: Program, directory: string): Promise<re
     program.name,
     'ENV PATH=/postgres/bin:/usr/sbin:/usr/bin:/sbin:/bin:/busybox',
     'ENTRYPOINT ["/entrypoint.sh"]',
+    ...program.changes,
   );
   return [...flags, archive, imageOf(program)];
 }
