@@ -40,7 +40,8 @@ export class Members {
   async absent(): Promise<readonly Host[]> {
     const whole = (await this.nodes()).filter(isWhole).map(({ ID }) => ID);
     const ids = await Promise.all(HOSTS.map((host) => this.idOf(host).catch(() => '')));
-    return HOSTS.filter((_, index) => !whole.includes(ids[index] ?? ''));
+    this.terminal.absent = HOSTS.filter((_, index) => !whole.includes(ids[index] ?? ''));
+    return this.terminal.absent;
   }
 
   async untilWhole(host: Host): Promise<void> {
@@ -71,6 +72,7 @@ export class Members {
 
   /** Undoes what steps have left: drains, demotions, and the entries of hosts that have joined again. */
   async tidy(): Promise<void> {
+    await this.absent();
     const ids = await Promise.all(HOSTS.map((host) => this.idOf(host)));
     for (const { ID, Spec } of await this.nodes()) {
       if (!ids.includes(ID)) {

@@ -20,6 +20,8 @@ export interface Typing {
 
 export class Terminal {
   readonly ci = new SshUser();
+  /** `node ls` has last shown these as down or unreachable. */
+  absent: readonly Host[] = [];
   private readonly machines: Machines;
   private readonly transcript: Transcript;
   private turn = 0;
@@ -32,8 +34,10 @@ export class Terminal {
   /** The hosts without trouble take turns. If all have trouble, people try one all the same. */
   anyHost(): Host {
     const calm = HOSTS.filter((host) => !this.machines.troubled.has(host));
+    const working = calm.filter((host) => !this.absent.includes(host));
+    const hosts = working.length > 0 ? working : calm;
     this.turn += 1;
-    return calm[this.turn % calm.length] ?? 'h1';
+    return hosts[this.turn % hosts.length] ?? 'h1';
   }
 
   /** Types a line into a shell. skein may refuse it. */

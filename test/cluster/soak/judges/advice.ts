@@ -45,9 +45,8 @@ export async function followAdvice(world: World, finding: FindingJson): Promise<
   const mend = mendOf(finding);
   transcript.note(`the doctor says: ${finding.Severity}, ${finding.Title}\n${finding.Problem}`);
   try {
-    const absent = await world.members.absent();
     const named = HOSTS.find((one) => one === finding.Node && mend === finding.Command);
-    const host = named ?? world.pick(HOSTS.filter((one) => !absent.includes(one)));
+    const host = named ?? world.terminal.anyHost();
     for (const part of (mend === undefined ? linesOf(finding) : [mend]).flatMap(partsOf)) {
       await typeAdvised(world, part, host);
     }

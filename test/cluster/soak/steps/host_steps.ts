@@ -127,6 +127,7 @@ async function returnToSnapshot(world: World, { host }: Targets): Promise<void> 
   await delay(TROUBLE_MS);
   world.hasLostData = true;
   await whileOff(world, host, putBack);
+  await delay(TROUBLE_MS);
 }
 
 async function leaveAndJoin({ members, terminal }: World, { host }: Targets): Promise<void> {
