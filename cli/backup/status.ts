@@ -5,6 +5,7 @@ import {
   type DataBackup,
   GAP_CURES,
   gapsOf,
+  isDatedAhead,
   leftOutLines,
 } from '../../shared/api/backups.ts';
 import { humanDuration, naturalOrder, shortId } from '../../shared/formats/units.ts';
@@ -84,9 +85,7 @@ function dataTable({ Data }: BackupStatus, now: number): string {
       data.Node,
       methodText(data),
       data.Method === 'excluded' ? '-' : backupState(data, now),
-      data.EarlierAt === undefined
-        ? ageOf(data.GoodAt, now)
-        : `${humanDuration(now - data.EarlierAt)} ago (earlier data)`,
+      data.EarlierAt === undefined ? ageOf(data.GoodAt, now) : `${ageOf(data.EarlierAt, now)} (earlier data)`,
     ]
       .map(printable)
       .join('\t'),
@@ -95,6 +94,9 @@ function dataTable({ Data }: BackupStatus, now: number): string {
 }
 
 function ageOf(time: number, now: number): string {
+  if (isDatedAhead(time, now)) {
+    return `dated ${humanDuration(time - now).toLowerCase()} ahead`;
+  }
   return time === 0 ? 'never' : `${humanDuration(now - time)} ago`;
 }
 

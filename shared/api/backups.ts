@@ -186,6 +186,14 @@ export function backupState(facts: BackupFacts, now: number): BackupState {
   return now > facts.OldAt ? 'old' : 'good';
 }
 
+/** The clocks of a client and the leader may differ by this much without a word. */
+const CLOCK_SLACK_MS = 60_000;
+
+/** A clock is or was wrong, so nobody knows the age of such a backup. */
+export function isDatedAhead(time: number, now: number): boolean {
+  return time > now + CLOCK_SLACK_MS;
+}
+
 /** @param chosen the id of the backup that a person chose, or empty */
 export function restoreRestCommand(chosen = ''): string {
   return chosen === '' ? 'skein backup restore' : `skein backup restore --backup ${chosen}`;

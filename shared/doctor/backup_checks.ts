@@ -9,6 +9,7 @@ import {
   GAP_CURES,
   GAP_REASONS,
   gapsOf,
+  isDatedAhead,
   restoreRestCommand,
   SURPRISING_GAPS,
 } from '../api/backups.ts';
@@ -77,10 +78,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     yield finding('backup-running', 'note', `A backup has paused ${namesText(PausedTasks)}.`, 'status');
   }
   yield* checkLeftOut(status);
-  const age =
-    Cluster.GoodAt === 0
-      ? 'There is no complete backup.'
-      : `The last complete backup is ${spanText(now - Cluster.GoodAt)} old.`;
+  const age = ageSentence(Cluster.GoodAt, now);
   if (Cluster.Error !== '' && Cluster.Error === Cluster.Damage) {
     return;
   }
@@ -106,6 +104,16 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
   if (Cluster.PruneError !== '') {
     yield finding('backup-failed', 'note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
   }
+}
+
+function ageSentence(goodAt: number, now: number): string {
+  if (goodAt === 0) {
+    return 'There is no complete backup.';
+  }
+  const span = spanText(now - goodAt);
+  return isDatedAhead(goodAt, now)
+    ? `The last complete backup is dated ${span} ahead, because a clock is or was wrong.`
+    : `The last complete backup is ${span} old.`;
 }
 
 function* checkDamage(target: Target): Generator<Finding> {

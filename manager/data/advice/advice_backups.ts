@@ -1,6 +1,6 @@
 // The ways of `advice.ts` that go through a backup. They follow what the last good backup holds, because a label says only
 // what the next one will hold. Pure.
-import { restoreRestCommand } from '../../../shared/api/backups.ts';
+import { isDatedAhead, restoreRestCommand } from '../../../shared/api/backups.ts';
 import { humanDuration } from '../../../shared/formats/units.ts';
 import { domainsOf } from '../../../shared/model/networks/domains.ts';
 import type { Service } from '../../../shared/model/service.ts';
@@ -79,8 +79,9 @@ function savedText({ view, now }: Case, records: readonly CopyRecord[], isAll: b
   if (now === undefined) {
     return what;
   }
-  const age = humanDuration(now - Math.min(...backups.map(({ time }) => time))).toLowerCase();
-  return `${what}, whose last backup is ${age} old`;
+  const time = Math.min(...backups.map((backup) => backup.time));
+  const span = humanDuration(Math.abs(now - time)).toLowerCase();
+  return `${what}, whose last backup is ${isDatedAhead(time, now) ? `dated ${span} ahead` : `${span} old`}`;
 }
 
 function restoreCommand(view: ReadView, names: readonly string[], target: Site | undefined): string {
