@@ -128,7 +128,7 @@ export class Backups implements Startable {
     const snapshots = await restic.snapshots(followed.signal);
     await noteVanished(run, snapshots);
     const backups = readBackups(snapshots);
-    const others = otherSeriesOf(backups, node.status().clusterId, settings);
+    const others = otherSeriesOf(backups, node.status().clusterId, settings, run.clock.now());
     const damaged = settings.check?.damagedBackups ?? [];
     const earlier = lastOfEarlierGenerations(withoutRivals(backups, others));
     return backups.map((backup) => {

@@ -94,7 +94,7 @@ it('a restored cluster keeps to the backup that a person chose, until they name 
 });
 
 it('a cluster tells its original, its copy and its former self apart', () => {
-  const kinds = (all: readonly Backup[], own: Backup) => [...otherSeriesOf(all, 'c', own).values()];
+  const kinds = (all: readonly Backup[], own: Backup) => [...otherSeriesOf(all, 'c', own, 9000).values()];
   expect(kinds([DRILL, REAL, BEFORE], DRILL)).toEqual(['original', 'original']);
   expect(kinds([DRILL, REAL, BEFORE], REAL)).toEqual(['copy']);
   expect(kinds([DRILL, BEFORE, ...ALL], DRILL)).toEqual(['former']);

@@ -21,7 +21,7 @@ export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): P
   }
   const { clusterId } = run.node.status();
   const all = readBackups(snapshots).filter((one) => one.clusterId === clusterId);
-  const history = withoutRivals(all, otherSeriesOf(all, clusterId, run.backups));
+  const history = withoutRivals(all, otherSeriesOf(all, clusterId, run.backups, run.clock.now()));
   // In a drill, the last backup of the former series is the newest one of a living cluster.
   const spared = lastOfEarlierGenerations(history).filter(({ backup }) => backup.series === series);
   for (const backup of new Set(spared.map((one) => one.backup))) {

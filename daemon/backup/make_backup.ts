@@ -20,7 +20,7 @@ import { tellLeftOut } from './left_out.ts';
 import { isSuspect, readBack, repairIndex } from './read_back.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run, workOf } from './run.ts';
-import { otherSeriesOf } from './series.ts';
+import { followedBy, otherSeriesOf } from './series.ts';
 
 /** People deploy during a backup. The state must not name an image or a home that came after the plan. */
 const MAX_PLANS = 4;
@@ -87,7 +87,7 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
 
 /** Only of a backup since this cluster's previous one, because the original may be gone for good by now. */
 function tellOfOriginal(run: Run, all: readonly Backup[], made: Backup): void {
-  const others = otherSeriesOf(all, made.clusterId, run.backups);
+  const others = otherSeriesOf(all, made.clusterId, run.backups, run.clock.now());
   const last = all.find((one) => others.get(one) === 'original');
   const previous = all.find((one) => one.series === made.series && one.number < made.number);
   if (last !== undefined && last.time > (previous?.time ?? 0)) {
@@ -139,10 +139,12 @@ async function saveAll(run: Run, startedAt: number, { saved, isScheduled }: Back
   const repositoryId = await openKnown(restic, run.backups, signal);
   const [before, keyIds] = await Promise.all([restic.snapshots(signal), keysWhenUnlocked(run)]);
   const isRepaired = await repairIndex(run, isScheduled);
-  const earlier = readBackups(before).filter((backup) => backup.series === series);
+  const all = readBackups(before);
+  const earlier = all.filter((backup) => backup.series === series);
+  const follows = followedBy(all, run.node.status().clusterId, run.backups, run.clock.now());
   const parts = soundParts(run, earlier);
   const told = await saveParts(run, { keyIds, parts, saved });
-  const id = await closeBackup(run, startedAt, told, earlier).catch(async (error: unknown) => {
+  const id = await closeBackup(run, startedAt, told, earlier, follows).catch(async (error: unknown) => {
     signal.throwIfAborted();
     // With a corrupt index, restic saves nothing.
     if (damageIn(readableMessage(error)) !== undefined) {
@@ -192,6 +194,7 @@ async function closeBackup(
   startedAt: number,
   told: readonly Outcome[],
   earlier: readonly Backup[],
+  follows: ReadonlyMap<string, number>,
 ): Promise<string> {
   const { restic, node, backups } = run;
   const keys = told.flatMap(({ key }) => key || []);
@@ -223,6 +226,7 @@ async function closeBackup(
       series,
       ...(seriesAt && { seriesAt }),
       number,
+      follows,
       time,
       isComplete,
       continues,

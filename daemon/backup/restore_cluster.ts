@@ -12,7 +12,7 @@ import type { Followed } from '../api/remote/follow_node.ts';
 import { backupsUpTo, idOf, isChosen, type Moment, passedOverText, sourceText, timeOf } from './choose.ts';
 import { contextOf } from './journal.ts';
 import type { BackupNode, Run } from './run.ts';
-import { rivalsOf } from './series.ts';
+import { rivalsOf, rivalsOfCluster } from './series.ts';
 
 export interface ClusterRestore {
   readonly target: BackupTarget;
@@ -82,8 +82,8 @@ export async function restoreCluster(
 }
 
 /** @throws SkeinError `backup-failed` if the cluster from which this one was restored still makes backups */
-export async function refuseDrill({ backups, node, restic, signal, tell }: Run): Promise<void> {
-  const { isPaused, series, seriesAt } = backups;
+export async function refuseDrill({ backups, clock, node, restic, signal, tell }: Run): Promise<void> {
+  const { isPaused, seriesAt } = backups;
   if (!isPaused || seriesAt === undefined) {
     return;
   }
@@ -94,9 +94,7 @@ export async function refuseDrill({ backups, node, restic, signal, tell }: Run):
     });
     return [];
   });
-  const since = readBackups(snapshots)
-    .filter((one) => one.clusterId === node.status().clusterId && one.series !== series)
-    .find(({ time }) => time > seriesAt);
+  const [since] = rivalsOfCluster(readBackups(snapshots), node.status().clusterId, backups, clock.now());
   if (since !== undefined) {
     throw backupFailed(
       `another copy of this cluster has made backup ${sourceText(since)}, after this one was restored. If this is a drill, leave its backups paused. If the other cluster is gone for good, add --force`,

@@ -8,6 +8,7 @@ import type { RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText, isFolder } from '../../shared/model/volumes/volume.ts';
 import type { RestoredData, RestoreGroup } from '../../shared/protocol/backup.ts';
 import { shellWord } from '../../shared/text.ts';
+import { upTo } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Fetch } from '../../worker/backup/restore_data.ts';
 import {
@@ -39,7 +40,7 @@ export async function restoreHomes(run: Run, restore: RestoreDetails): Promise<v
   const { node, signal } = run;
   const { latestAt } = restore;
   const { backups: listed, vanished } = await backupsToRestore(run);
-  const all = listed.filter(({ time }) => latestAt === 0 || time <= latestAt);
+  const all = latestAt === 0 ? listed : upTo(listed, latestAt);
   const backups = backupsUpTo(all, restore, node.status().clusterId, run.backups);
   if (latestAt === 0) {
     await run.write({ kind: 'chosen', latestAt: backups[0].time });

@@ -2,20 +2,71 @@
 // a drill both may make backups, so the newest one need not be the right one. Pure.
 import type { OtherSeries } from '../../shared/api/backups.ts';
 import type { ClusterBackups } from '../../shared/model/volumes/backup.ts';
-import type { Backup } from '../../worker/backup/catalog.ts';
+import { type Backup, upTo } from '../../worker/backup/catalog.ts';
 
 /** What a running cluster knows of its place in the repository. */
 export type OwnSeries = Pick<ClusterBackups, 'series' | 'restoredFrom'>;
 
+/**
+ * By series: the number of its last backup before this series began. The first backup of a series decides that by the
+ * dates, while a date ahead of now still shows as wrong. Later backups repeat its answer.
+ */
+export function followedBy(
+  newestFirst: readonly Backup[],
+  clusterId: string,
+  { series, seriesAt = Infinity }: Pick<ClusterBackups, 'series' | 'seriesAt'>,
+  now: number,
+): ReadonlyMap<string, number> {
+  const own = newestFirst.filter((one) => one.series === series);
+  if (own.length > 0) {
+    return own.find(({ follows }) => follows !== undefined)?.follows ?? new Map();
+  }
+  const follows = new Map<string, number>();
+  const wentOn = new Set<string>();
+  for (const one of newestFirst.filter((backup) => backup.clusterId === clusterId).reverse()) {
+    const isDatedBefore = one.time <= seriesAt;
+    const isDatedAhead = one.time > now;
+    if (isDatedBefore || (isDatedAhead && !wentOn.has(one.series))) {
+      follows.set(one.series, one.number);
+      wentOn.delete(one.series);
+    } else {
+      wentOn.add(one.series);
+    }
+  }
+  return follows;
+}
+
 /** The backups that other series of the cluster have made since this one began, and those of series that began later. */
 export function rivalsOf(
   newestFirst: readonly Backup[],
-  { clusterId, series, seriesAt, time }: Pick<Backup, 'clusterId' | 'series' | 'seriesAt' | 'time'>,
+  {
+    clusterId,
+    series,
+    seriesAt,
+    follows,
+    time,
+  }: Pick<Backup, 'clusterId' | 'series' | 'seriesAt' | 'follows' | 'time'>,
 ): readonly Backup[] {
   const beganAt = seriesAt ?? newestFirst.findLast((one) => one.series === series)?.time ?? time;
-  return newestFirst
-    .filter((one) => one.clusterId === clusterId && one.series !== series)
-    .filter((one) => one.time > beganAt || (one.seriesAt ?? 0) > (seriesAt ?? 0));
+  const isRival = (one: Backup) => {
+    const lastBefore = follows?.get(one.series);
+    if (lastBefore !== undefined) {
+      return one.number > lastBefore;
+    }
+    return one.time > beganAt || (one.seriesAt ?? 0) > (seriesAt ?? 0);
+  };
+  return newestFirst.filter((one) => one.clusterId === clusterId && one.series !== series && isRival(one));
+}
+
+/** The same for a running cluster, which may have made no backup yet. */
+export function rivalsOfCluster(
+  newestFirst: readonly Backup[],
+  clusterId: string,
+  own: Pick<ClusterBackups, 'series' | 'seriesAt'>,
+  now: number,
+): readonly Backup[] {
+  const follows = followedBy(newestFirst, clusterId, own, now);
+  return rivalsOf(newestFirst, { ...own, clusterId, follows, time: Infinity });
 }
 
 /** The backups of a running cluster that it has not made in its present series. All of a rival series are the rival's. */
@@ -23,8 +74,9 @@ export function otherSeriesOf(
   newestFirst: readonly Backup[],
   clusterId: string,
   own: Pick<ClusterBackups, 'series' | 'seriesAt'>,
+  now: number,
 ): ReadonlyMap<Backup, OtherSeries> {
-  const rivals = rivalsOf(newestFirst, { ...own, clusterId, time: Infinity });
+  const rivals = rivalsOfCluster(newestFirst, clusterId, own, now);
   const rivalSeries = new Set(rivals.map(({ series }) => series));
   const kindOf = ({ series, seriesAt = 0 }: Backup): OtherSeries => {
     if (!rivalSeries.has(series)) {
@@ -58,8 +110,8 @@ export function historyOf(newestFirst: readonly Backup[], last: Backup): readonl
 
 /** A person who has restored the cluster from an earlier backup has passed over the later ones. */
 export function withoutPassedOver(all: readonly Backup[], own: OwnSeries | undefined): readonly Backup[] {
-  const chosenAt = own?.restoredFrom?.time ?? Infinity;
-  return all.filter(({ series, time }) => series === own?.series || time <= chosenAt);
+  const reached = new Set(upTo(all, own?.restoredFrom?.time ?? Infinity));
+  return all.filter((backup) => backup.series === own?.series || reached.has(backup));
 }
 
 /** The backups that count for a running cluster, newest first. */

@@ -34,11 +34,11 @@ export interface RepositoryContents {
   readonly id: string;
   /** Of the last complete backup, or 0. */
   readonly completeAt: number;
-  /** Of all its backups. */
+  /** Of all its backups, newest first. A wrong clock may have dated one, so only this order counts. */
   readonly times: readonly number[];
   /** Of the backups of all clusters and series. */
   readonly ids: readonly string[];
-  /** The last backup of each generation. `mark` is empty for data without one. */
+  /** The last backup of each generation, newest first. `mark` is empty for data without one. */
   readonly data: readonly {
     readonly name: string;
     readonly nodeId: Id;

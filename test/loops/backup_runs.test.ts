@@ -10,6 +10,7 @@ import { readSettings } from '../../daemon/api/backups/json.ts';
 import { forgetNamed } from '../../daemon/backup/forget.ts';
 import { requestJournal } from '../../daemon/backup/journal.ts';
 import { makeBackup } from '../../daemon/backup/make_backup.ts';
+import { backupsUpTo } from '../../daemon/backup/choose.ts';
 import { readDump } from '../../daemon/backup/read_dump.ts';
 import { contentsOf } from '../../daemon/backup/repository.ts';
 import { refuseDrill } from '../../daemon/backup/restore_cluster.ts';
@@ -556,4 +557,89 @@ it('a move keeps no further backup', async () => {
   await loops.store.update((tx) => putCopy(tx, 'a', { ...home, nextMark: markOf(3), lineage }));
   const last = await backUp();
   expect(kept()).toEqual([last]);
+});
+
+const CLOCK_ERROR_MS = 8 * 3_600_000;
+
+/** The leader's clock is wrong only while the backup begins. */
+async function backUpDated(errorMs: number) {
+  await loops.clock.advance(60_000);
+  return makeBackup(runOn(leaderId), { ...NEW_BACKUP, startedAt: loops.clock.now() + errorMs });
+}
+
+async function restoreState() {
+  await loops.clock.advance(60_000);
+  await loops.store.update((tx) => noteRestore(tx, 'restored', []));
+}
+
+async function markA(...generations: readonly number[]) {
+  const lineage = generations.map((generation) => ({ id: 'x', generation, origin: 'n1' }));
+  const home = copiesOf(loops.store.view, 'a')[0] ?? expect.fail('no home');
+  const nextMark = lineage[0] ?? expect.fail('no mark');
+  await loops.store.update((tx) => putCopy(tx, 'a', { ...home, nextMark, lineage }));
+}
+
+it('a backup that is dated ahead is no sign of another copy, but the next one is', async () => {
+  await backUpDated(CLOCK_ERROR_MS);
+  const former = runOn(leaderId);
+  await restoreState();
+  await refuseDrill(runOn(leaderId));
+  await loops.clock.advance(60_000);
+  const { snapshotId } = await makeBackup(former, NEW_BACKUP);
+  await expect(refuseDrill(runOn(leaderId))).rejects.toThrow(`has made backup ${snapshotId}`);
+});
+
+it.each([
+  ['ahead before', CLOCK_ERROR_MS, 0],
+  ['behind after', 0, -CLOCK_ERROR_MS],
+])('a new host gets the last backup, if a clock was %s an earlier restore', async (_when, before, after) => {
+  const former = await backUpDated(before);
+  await restoreState();
+  await backUp();
+  const last = await backUpDated(after);
+  expect(backupsUpTo(kept(), LAST, '')).toEqual([last, former]);
+});
+
+it('a backup does not call itself earlier data after one that is dated ahead', async () => {
+  await set({ Keep: 5 });
+  await backUpDated(CLOCK_ERROR_MS);
+  const run = runOn(leaderId);
+  await makeBackup(run, NEW_BACKUP);
+  expect(run.tell).not.toHaveBeenCalledWith({ Note: expect.stringContaining('Kept backup') });
+});
+
+it('the status of a moved home shows its last backup, and not one that is dated ahead', async () => {
+  await set({ Keep: 5 });
+  await markA(1);
+  await backUpDated(CLOCK_ERROR_MS);
+  await markA(2, 1);
+  const { time } = await backUp();
+  expect(status().Data.map(({ GoodAt }) => GoodAt)).toEqual([time, time]);
+  expect(clusterOf(loops.store.view)?.backups?.saved?.find(({ name }) => name === 'a')?.time).toBe(time);
+});
+
+it('a later attempt at a restore keeps to its backup, if that is dated ahead', async () => {
+  await set({ Keep: 5 });
+  const chosen = await backUpDated(CLOCK_ERROR_MS);
+  await backUp();
+  const run = runOn(leaderId);
+  const details = { ...ONLY_A, ...LAST, node: 'n2', homes: [], restored: [], lacks: [] };
+  await restoreHomes(run, { ...details, latestAt: chosen.time });
+  expect(run.tell).toHaveBeenCalledWith({ Note: expect.stringContaining(`backup ${chosen.snapshotId}`) });
+});
+
+it('a restored cluster keeps to a chosen backup that is dated ahead', async () => {
+  await set({ Keep: 5 });
+  const chosen = await backUpDated(CLOCK_ERROR_MS);
+  await backUp();
+  const own = { series: 'restored', restoredFrom: { id: chosen.snapshotId, time: chosen.time } };
+  expect(backupsUpTo(kept(), LAST, 'cluster', own)).toEqual([chosen]);
+});
+
+it('the doctor gives no age for a backup that is dated ahead', async () => {
+  await backUpDated(CLOCK_ERROR_MS);
+  await loops.setNode('n1', { state: 'down' });
+  await expect(backUp()).rejects.toThrow('is down');
+  const [finding] = checkBackups(status(), loops.clock.now());
+  expect(finding?.problem).toContain('The last complete backup is dated 8 hours ahead');
 });

@@ -1,6 +1,7 @@
 // What the tags of skein's snapshots mean. A backup ends with a snapshot of the cluster's state, which names its good
 // parts. No other snapshot is ever restored, because it may be half of something. Pure.
 import { unescape as percentDecoded } from 'node:querystring';
+import { assert } from '../../shared/errors.ts';
 import type { Labels } from '../../shared/model/meta.ts';
 import { markText } from '../../shared/model/volumes/backup.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
@@ -47,7 +48,9 @@ export interface Backup {
   readonly seriesAt?: number;
   /** Counts up within the series, also if a clock goes back. */
   readonly number: number;
-  /** When it began, epoch ms. */
+  /** By series: the number of its last backup before this series began. Releases before 1.3.0 save none. */
+  readonly follows?: ReadonlyMap<string, number>;
+  /** When it began, epoch ms. The clock may have been wrong, so only the order of `readBackups` says which one is newer. */
   readonly time: number;
   readonly isComplete: boolean;
   /** The earlier generations whose data it has in full, as `generationOf` writes them. */
@@ -143,6 +146,7 @@ export function backupTags(
     tag('number', String(backup.number)),
     tag('time', String(backup.time)),
     ...(backup.seriesAt === undefined ? [] : [tag('since', String(backup.seriesAt))]),
+    ...Array.from(backup.follows ?? [], ([series, number]) => tag('follows', `${number}.${series}`)),
     ...keys.map((key) => tag('holds', key)),
     ...(backup.continues ?? []).map((generation) => tag('continues', generation)),
   ];
@@ -157,6 +161,7 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
       const keys = valuesOf(snapshot, 'holds');
       const seriesAt = Number(firstValue(snapshot, 'since')) || 0;
       const continues = valuesOf(snapshot, 'continues');
+      const follows = readFollows(snapshot);
       return {
         snapshotId: snapshot.id,
         clusterId: firstValue(snapshot, 'cluster'),
@@ -166,24 +171,49 @@ export function readBackups(snapshots: readonly Snapshot[]): readonly Backup[] {
         isComplete: snapshot.tags.includes('complete') && keys.every((key) => parts.has(key)),
         parts: keys.flatMap((key) => parts.get(key) ?? []),
         ...(seriesAt > 0 && { seriesAt }),
+        ...(follows.size > 0 && { follows }),
         ...(continues.length > 0 && { continues }),
       };
     });
   return newestFirst(backups);
 }
 
-/** A clock that was ahead has dated a backup after the ones that followed it. The numbers of a series have the true order. */
+function readFollows(snapshot: Snapshot): ReadonlyMap<string, number> {
+  const follows = new Map<string, number>();
+  for (const value of valuesOf(snapshot, 'follows')) {
+    follows.set(value.slice(value.indexOf('.') + 1), Number.parseInt(value, 10) || 0);
+  }
+  return follows;
+}
+
+/**
+ * A wrong clock may have dated any backup. So numbers order a series, and a series comes after the backups that it follows.
+ * Dates decide only the rest, such as two series that ran side by side.
+ */
 function newestFirst(backups: readonly Backup[]): readonly Backup[] {
-  const earliestOfSeries = new Map<string, number>();
-  return backups
-    .toSorted((a, b) => b.number - a.number || b.time - a.time)
-    .map((backup) => {
-      const madeBy = Math.min(backup.time, earliestOfSeries.get(backup.series) ?? Infinity);
-      earliestOfSeries.set(backup.series, madeBy);
-      return { backup, madeBy };
-    })
-    .sort((a, b) => b.madeBy - a.madeBy)
-    .map(({ backup }) => backup);
+  const left = new Map<string, Backup[]>(backups.map(({ series }) => [series, []]));
+  for (const backup of backups.toSorted((a, b) => b.number - a.number || b.time - a.time).reverse()) {
+    left.get(backup.series)?.push(backup);
+  }
+  const ordered: Backup[] = [];
+  while (ordered.length < backups.length) {
+    const lasts = [...left.values()].flatMap((ofSeries) => ofSeries.slice(-1));
+    lasts.sort((a, b) => b.time - a.time || b.number - a.number);
+    const isFollowed = ({ series, number }: Backup) =>
+      lasts.some(({ follows }) => number <= (follows?.get(series) ?? -1));
+    // Only false tags form a circle.
+    const newest = lasts.find((backup) => !isFollowed(backup)) ?? lasts[0];
+    assert(newest !== undefined, 'a backup is left');
+    left.get(newest.series)?.pop();
+    ordered.push(newest);
+  }
+  return ordered;
+}
+
+/** The store names a backup by its time. This gives that backup and the ones before it. If it is gone, the dates decide. */
+export function upTo(newestFirst: readonly Backup[], time: number): readonly Backup[] {
+  const index = newestFirst.findIndex((backup) => backup.time === time);
+  return index < 0 ? newestFirst.filter((backup) => backup.time <= time) : newestFirst.slice(index);
 }
 
 export function seriesOf(snapshot: Snapshot): string {

@@ -133,9 +133,9 @@ function byGeneration(newestFirst: readonly Backup[]): readonly (readonly LastSa
 /** Of the generations that the last complete backup of their cluster no longer has. */
 export function lastOfEarlierGenerations(newestFirst: readonly Backup[]): readonly LastSaved[] {
   return lastOfEnded(newestFirst).filter(({ backup }) =>
-    newestFirst.some(
-      ({ clusterId, isComplete, time }) => isComplete && clusterId === backup.clusterId && time > backup.time,
-    ),
+    newestFirst
+      .slice(0, newestFirst.indexOf(backup))
+      .some(({ clusterId, isComplete }) => isComplete && clusterId === backup.clusterId),
   );
 }
 

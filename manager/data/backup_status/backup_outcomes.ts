@@ -48,17 +48,15 @@ export function lastSaved(
       time === goodAt || home.marks.includes(mark) || (isUnmarked && mark === '' && nodeId === home.nodeId),
   );
   const named = times.includes(goodAt) ? [{ time: goodAt, ...(holds && { holds }) }] : [];
-  return [...own, ...named].toSorted((a, b) => b.time - a.time)[0] ?? { time: 0 };
+  return (
+    [...own, ...named].toSorted((a, b) => times.indexOf(a.time) - times.indexOf(b.time))[0] ?? { time: 0 }
+  );
 }
 
 /** As many as fit: the newest generation of each name, and then the others. */
 export function savedNames(saved: RepositoryContents['data']): readonly SavedName[] {
-  const oldestFirst = saved.toSorted((a, b) => a.time - b.time);
-  const newest = new Map(oldestFirst.map((one) => [one.name, one]));
-  const ranked = new Set([
-    ...[...newest.values()].sort((a, b) => b.time - a.time),
-    ...oldestFirst.toReversed(),
-  ]);
+  const newest = new Map(saved.toReversed().map((one) => [one.name, one]));
+  const ranked = new Set([...saved.filter((one) => newest.get(one.name) === one), ...saved]);
   const names: SavedName[] = [];
   let length = 0;
   for (const { name, time, mark, holds } of ranked) {

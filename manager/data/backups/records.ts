@@ -66,7 +66,8 @@ export async function changeBackups(store: Writer, change: BackupChange, series:
     const last = lastSaved(home, { times: contents.times, data: byName.get(name) ?? [] });
     // The repository also lists a backup that has failed its check. The one before it stays the last good one.
     const { goodAt, error } = home.backup;
-    const hasFailedSince = isSame && error !== '' && last.time > goodAt && contents.times.includes(goodAt);
+    const sinceGood = contents.times.slice(0, Math.max(0, contents.times.indexOf(goodAt)));
+    const hasFailedSince = isSame && error !== '' && sinceGood.includes(last.time);
     return hasFailedSince ? home.backup : withLastGood(isSame ? copy.backup : undefined, last, schedule);
   });
 }
