@@ -36,7 +36,8 @@ install -D -m 644 skein.sources /etc/apt/sources.list.d/skein.sources || exit`;
  * Installs package.deb. apt writes to a file, so it goes on if the connection breaks. It keeps changed settings, and removes no other package.
  * The second try is for a host with old package lists or an interrupted dpkg.
  * `apt-get update` does not wait for its lock, which cloud-init or apt-daily may hold at the first boot. So it is repeated.
- * Then come the programs that only some features need, each with its version. HAProxy comes without its own service.
+ * Then come the programs that only some features need, each with its version. HAProxy's own service is turned off.
+ * It opens no port meanwhile. If it were masked for the install, the package's next update would turn it on.
  */
 const INSTALL_DEB = `
 field() { dpkg-deb -f package.deb "$1"; }
@@ -58,11 +59,7 @@ finish() {
   {
     also rsync
     also restic
-    command -v haproxy || systemctl cat haproxy.service || {
-      systemctl mask --runtime haproxy.service && also haproxy
-      systemctl unmask --runtime --no-reload haproxy.service
-      systemctl disable haproxy.service
-    }
+    command -v haproxy || systemctl cat haproxy.service || { also haproxy; systemctl disable --now haproxy.service; }
   } >/dev/null 2>&1
   ${TELL_VERSIONS}
   exit 0
