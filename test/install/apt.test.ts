@@ -32,8 +32,13 @@ const SERVE = `
 skein swarm update --autolock
 skein swarm unlock-key -q >unlock.key
 skein image import web.tar web:1
-skein service create --name web --init --publish 8080:80 --label skein.domain=${DOMAIN}:80 web:1 /bin/httpd -f -p 0.0.0.0:80 -h /www
+skein service create --name web --init --publish 8080:80 --label skein.domain=${DOMAIN}:80 web:1 /bin/sh -c "$1"
 skein service create --name echo --init --publish 7007:7 web:1 /bin/nc -ll -p 7 -e /bin/cat`;
+/** The image's server, with an answer that never ends. */
+const WEB = `
+printf '%s\\n' '#!/bin/sh' 'echo Content-Type: text/plain; echo' 'while echo tick; do sleep 0.1; done' >/www/cgi-bin/stream
+chmod +x /www/cgi-bin/stream
+exec httpd -f -p 0.0.0.0:80 -h /www`;
 /** What a mend of the system does: new files take the place of those that skeind, HAProxy and the monitors have open. */
 const MEND_SYSTEM = `
 library=$(readlink -f /usr/lib/*-linux-gnu/libstdc++.so.6)
@@ -87,7 +92,7 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
         return nodes.match(/ Ready +Active +(Leader|Reachable)/g)?.length === 2;
       });
 
-    /** Fails if a request fails meanwhile, a connection ends, or a container of h1 is replaced. */
+    /** Fails if a request fails meanwhile, a connection is cut, or a container of h1 is replaced. */
     async function underRequests(work: () => Promise<void>): Promise<void> {
       const containers = () => servers.sh(1, 'pgrep -x conmon');
       const before = await containers();
@@ -107,7 +112,7 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
       }
       const report = said.replace('begun\n', '');
       process.stdout.write(`${suite}: ${report}`);
-      expect(JSON.parse(report)).toMatchObject({ failures: [], proxyConnections: 1 });
+      expect(JSON.parse(report)).toMatchObject({ failures: [] });
       expect(await containers()).toBe(before);
     }
 
@@ -165,7 +170,7 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
       await run('nsenter', servers.asUser(...servers.clusterUp('--package', oldPackage, 'root@h1')), {
         timeoutMs: SERVER_LIMIT_MS,
       });
-      await servers.sh(1, SERVE);
+      await servers.sh(1, SERVE, WEB);
       const visit = `curl -fsSk --resolve ${DOMAIN}:443:10.0.0.1 https://${DOMAIN}`;
       await eventually('the domain answers', WAIT_MS, async () => (await servers.sh(1, visit)) !== '');
       await servers.sh(1, addSource().replace('apt install skein', ''));
@@ -212,7 +217,9 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
       const { code, stdout, stderr } = await clusterUp('root@h1', 'admin@h2');
       expect(code, stdout + stderr).toBe(0);
       expect(stdout).toContain(`install ${SKEIN_VERSION}, join\n\nPackage: skein.sources\n`);
-      expect(await servers.sh(2, 'apt-get update >/dev/null; apt-cache policy skein')).toContain(URL);
+      expect(await servers.sh(2, 'apt-get update; apt list --all-versions skein')).toContain(
+        `skein/stable,now ${SKEIN_VERSION}`,
+      );
     });
 
     it('unlocks two managers that are upgraded at the same time', async () => {
@@ -244,6 +251,17 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
         [1, 2].map((host) => servers.sh(host, 'systemctl restart skeind; skein swarm unlock <unlock.key')),
       );
       await bothManage();
+    });
+
+    it('lets cluster up upgrade a cluster of 1.2.0', async () => {
+      await servers.sh(2, `apt-get purge skein; rm ${SOURCE}`);
+      expect(await clusterUp('--package', oldPackage, 'root@h2')).toMatchObject({ code: 0 });
+      const { code, stdout, stderr } = await clusterUp('root@h2');
+      expect(code, stdout + stderr).toBe(0);
+      expect(stdout).toContain(
+        `upgrade 1.2.0 to ${SKEIN_VERSION}\n\nPackage: skein.sources\nNodes are upgraded`,
+      );
+      expect(await state(2)).toBe(`${SKEIN_VERSION} active`);
     });
   });
 });

@@ -1,6 +1,5 @@
 // Uses a host without a pause, until its input ends. Then it prints what it counted, as JSON. It repeats no request.
 //   node visitor.mjs ADDRESS DOMAIN
-// One connection to the domain and one to the echo service on port 7007 stay open. Each request to port 8080 has its own.
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
@@ -10,43 +9,62 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const [host, domain] = process.argv.slice(2);
 const PAUSE_MS = 50;
 const ANSWER_LIMIT_MS = 30_000;
-const agent = new https.Agent({ keepAlive: true, maxSockets: 1, rejectUnauthorized: false });
-const proxySockets = new Set();
+const TO_DOMAIN = { host, servername: domain, headers: { host: domain }, rejectUnauthorized: false };
+
 const failures = [];
-const echo = connect(7007, host).on('error', (error) => failures.push(`echo: ${error.message}`));
+const fail = (name) => (error) => failures.push(`${name}: ${error.message}`);
+const inTime = () => ({ signal: AbortSignal.timeout(ANSWER_LIMIT_MS) });
+const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
+const echo = connect(7007, host).on('error', fail('echo'));
+const [stream] = await once(https.get({ ...TO_DOMAIN, path: '/cgi-bin/stream' }), 'response', inTime());
+stream.on('error', fail('stream')).resume();
+let keptSocket;
+let announcedCloses = 0;
 let rounds = 0;
 
 async function get(client, options) {
-  const signal = AbortSignal.timeout(ANSWER_LIMIT_MS);
-  const [response] = await once(client.get({ host, signal, ...options }), 'response');
-  const { socket, statusCode } = response;
+  const [response] = await once(client.get({ ...options, ...inTime() }), 'response');
+  const { socket, statusCode, headers } = response;
   const body = (await response.toArray()).join('');
   if (statusCode !== 200 || !body.startsWith('replica=')) {
     throw new Error(`status ${statusCode}: ${body}`);
   }
-  return socket;
+  return { socket, isLast: headers.connection === 'close' };
+}
+
+/** After a reload, HAProxy ends a kept connection in order: its last answer says so. */
+async function onKeptConnection() {
+  const { socket, isLast } = await get(https, { ...TO_DOMAIN, agent });
+  const wasCut = keptSocket !== undefined && socket !== keptSocket;
+  keptSocket = isLast ? undefined : socket;
+  announcedCloses += Number(isLast);
+  if (wasCut) {
+    throw new Error('the connection ended without a word');
+  }
 }
 
 const WAYS = {
-  domain: async () =>
-    proxySockets.add(await get(https, { agent, servername: domain, headers: { host: domain } })),
-  port: () => get(http, { port: 8080, agent: false }),
+  domain: onKeptConnection,
+  stream: () => once(stream, 'data', inTime()),
+  port: () => get(http, { host, port: 8080, agent: false }),
   echo: () => {
     echo.write('x');
-    return once(echo, 'data', { signal: AbortSignal.timeout(ANSWER_LIMIT_MS) });
+    return once(echo, 'data', inTime());
   },
 };
 
-process.stdin.resume();
-do {
+async function useAll() {
   for (const [name, use] of Object.entries(WAYS)) {
-    await use().catch((error) => failures.push(`${name}: ${error.message}`));
+    await use().catch(fail(name));
   }
-  if (++rounds === 1) {
-    process.stdout.write('begun\n');
-  }
+  rounds += 1;
+}
+
+await useAll();
+process.stdout.write('begun\n');
+process.stdin.resume();
+while (!process.stdin.readableEnded) {
   await sleep(PAUSE_MS);
-} while (!process.stdin.readableEnded);
-echo.destroy();
-agent.destroy();
-process.stdout.write(`${JSON.stringify({ rounds, proxyConnections: proxySockets.size, failures })}\n`);
+  await useAll();
+}
+process.stdout.write(`${JSON.stringify({ rounds, announcedCloses, failures })}\n`, () => process.exit(0));
