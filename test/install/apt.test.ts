@@ -2,7 +2,8 @@
 // of 1.2.0, and h2 is bare. Each test goes on where the one before ended. They take minutes, so only the long run has them.
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -62,7 +63,7 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
   afterAll(async () => {
     delete process.env['SKEIN_DEBIAN_PACKAGES'];
     await owner.stop();
-    rmSync(owner.folder, { recursive: true, force: true });
+    await rm(owner.folder, { recursive: true, force: true });
   });
 
   /** Changes a file of the repository for the time of the work. */

@@ -1,6 +1,7 @@
 // deploy/release.sh: its files, their bytes, and a later release in the same folder. A text stands for Node.js, because the
 // build does not run it. Each test goes on where the one before ended. They take minutes, so only the long run has them.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -33,7 +34,7 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('a release', { timeout: 
   }, BUILD_LIMIT_MS);
   afterAll(async () => {
     await owner.stop();
-    rmSync(owner.folder, { recursive: true, force: true });
+    await rm(owner.folder, { recursive: true, force: true });
   });
 
   it("has all files, and the key's owner as its maintainer", async () => {

@@ -1,6 +1,7 @@
 // Installs and upgrades both packages in a small scratch root, and checks that all that was there stays as it was.
 // Its systemctl only takes notes. debian.test.ts has the same ways on a real Debian, in the long run.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -46,7 +47,7 @@ beforeEach(async () => {
   root = mkdtempSync(join(folder, 'root-'));
   await sh(MAKE_ROOT);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe.each([
   ['the tar archive', byTar],
