@@ -103,6 +103,22 @@ it('the doctor and the metric show no backup, an old one and a failed one', asyn
   expect(await shown()).toMatch(/^failed: The last backup has failed: no room/);
 });
 
+it.each([
+  ['before', 0, '5 minutes old'],
+  ['while', 8 * 3_600_000, 'dated 8 hours ahead'],
+])('the advice dates a backup that was made %s a clock was ahead', async (_when, errorMs, age) => {
+  await create('db', ['a']);
+  loops.clock.aheadMs = errorMs;
+  await record('');
+  loops.clock.aheadMs = 8 * 3_600_000;
+  await loops.setNode(where('db'), { state: 'down' });
+  loops.clock.aheadMs = 0;
+  await loops.clock.advance(300_000);
+  const [task] = await loops.api.listTasks({ filters: {} }, CONTEXT);
+  expect(task?.status.error).toContain(`last backup is ${age}`);
+  expect(JSON.stringify(await loops.api.listData({ node: '' }, CONTEXT))).toContain(`last backup is ${age}`);
+});
+
 it('a lost group is restored together, and only once', async () => {
   await create('db', ['a', 'b']);
   await record('');

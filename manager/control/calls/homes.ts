@@ -69,7 +69,7 @@ export class HomeCalls {
     );
     const { clock, store } = this.calls;
     const found = await inSlices(clock, work, context.signal);
-    const sources = { view: store.view, places: this.places, now: store.now() };
+    const sources = { view: store.view, places: this.places, now: store.timeOfDay() };
     return inSlices(clock, withAdvice(sources, found), context.signal);
   }
 
@@ -92,7 +92,7 @@ export class HomeCalls {
     if (request.dryRun) {
       return this.calls.read(context, (view) => {
         this.calls.wardenOf(context, view)?.requireVolumes(request.names);
-        const sources = { view, places: this.places, now: this.calls.store.now() };
+        const sources = { view, places: this.places, now: this.calls.store.timeOfDay() };
         return { notes: choose(view, request).map((one) => questionText(sources, one)) };
       });
     }

@@ -75,7 +75,7 @@ export class TaskCalls {
         store.scan('task', { after, within: indexFor(view, filters) });
       return slicesOf(tasks, (task) => isShown(task) && matches(task), request, clock);
     });
-    const withNote = dataNoter(store.view, this.volumes, store.now());
+    const withNote = dataNoter(store.view, this.volumes, store.timeOfDay());
     for await (const slice of slices) {
       yield slice.map(withNote);
     }
@@ -90,7 +90,7 @@ export class TaskCalls {
 
   get(request: Reference, context: CallContext): Promise<Task> {
     return this.calls.read(context, (view) =>
-      dataNoter(view, this.volumes, this.calls.store.now())(resolve(view, 'task', request.ref)),
+      dataNoter(view, this.volumes, this.calls.store.timeOfDay())(resolve(view, 'task', request.ref)),
     );
   }
 }

@@ -24,7 +24,7 @@ import type { SpareSources } from '../homes/spares.ts';
 import { type Site, siteOf } from '../homes/whereabouts.ts';
 
 export interface AdviceSources extends SpareSources {
-  /** Absent for a text that is stored, because an age would soon be wrong. */
+  /** The age of a backup needs the time of day. Absent for a text that is stored, because an age would soon be wrong. */
   readonly now?: number;
   /** The task that waits. In a dry run, its service is not stored. */
   readonly asker?: Task;

@@ -46,7 +46,7 @@ export async function clusterFindings(
   const { copies, mirrors, setAside } = await reportedData(dependencies, signal);
   const domains = await inSlices(clock, listDomains(store.view, store.timeOfDay()), signal);
   const services = [...store.view.all('service')];
-  const withNote = dataNoter(store.view, volumes, store.now());
+  const withNote = dataNoter(store.view, volumes, store.timeOfDay());
   const shown = mapped(store.scan('task', {}), (task) => withNote(withHiddenOutput(store.view, task)));
   const tasks = await inSlices(clock, shown, signal);
   const lone = await loneImages(signal);
@@ -80,7 +80,7 @@ async function reportedData(
     const { copies, setAside } = await leader.listData({ node: '' }, context).catch(orNone(none));
     return { copies, setAside, mirrors: await leader.listMirrors(context).catch(orNone([])) };
   }
-  const sources = { view: store.view, places: volumes, now: store.now() };
+  const sources = { view: store.view, places: volumes, now: store.timeOfDay() };
   const found = await inSlices(clock, inventory(sources, undefined), signal);
   const { copies, setAside } = await inSlices(clock, withAdvice(sources, found), signal);
   return { copies, setAside, mirrors: listMirrors({ view: store.view, places: volumes }) };

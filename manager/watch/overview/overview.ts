@@ -138,7 +138,7 @@ export class Overview implements Omit<OverviewService, 'readHistory'> {
       Services,
       Tasks: present('task')
         .filter(isContainerTask)
-        .map((task) => summarizeTask(view, task, now)),
+        .map((task) => summarizeTask(view, task, store.timeOfDay())),
       Networks: present('network').map(summarizeNetwork),
       Removed: removed,
     };
