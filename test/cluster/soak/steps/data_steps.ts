@@ -28,7 +28,7 @@ async function move(world: World, { writer }: Targets): Promise<void> {
   const volume = world.pick(writer.volumes);
   const home = (await world.homes()).get(volume);
   const target = world.pick(HOSTS.filter((host) => host !== home));
-  await world.terminal.type(`skein volume move -q ${volume} ${await world.members.idOf(target)}`);
+  await world.terminal.type(`skein volume move -q ${volume} ${target}`);
 }
 
 async function restore({ backups, terminal }: World, { writer }: Targets): Promise<void> {
