@@ -10,6 +10,10 @@ const pages = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8
   .filter((name) => name.endsWith('.md'))
   .map((name) => `docs/${name}`);
 const README = 'README.md';
+/** The manual without the pages for contributors. */
+const usersPages = pages.filter((page) => dirname(page) === 'docs');
+/** A manual grows with each feature unless a limit makes its writer cut. Words count as for `wc -w`. */
+const MAX_USERS_WORDS = 55_000;
 const SOURCE_PATH =
   /`((?:bench|cli|daemon|deploy|manager|proto|shared|test|ui|worker)\/[a-z\d_/.-]+\.[a-z]+)`/g;
 
@@ -52,6 +56,14 @@ function messages(text: string): readonly string[] {
   );
 }
 
+/** The releases that a page names outside its examples. A file's name, such as `skein_1.3.0_amd64.deb`, names none. */
+function namedReleases(text: string): readonly string[] {
+  const releases = new Set(read('CHANGELOG.md').match(/(?<=^## )\d\S+/gm));
+  const prose = text.replace(/^ *```[\s\S]*?^ *```/gm, '');
+  const versions = prose.match(/(?<![\w.-])\d+(?:\.\d+)+/g) ?? [];
+  return versions.filter((version) => releases.has(version));
+}
+
 it('links lead somewhere', () => {
   const all = [README, 'ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...pages];
   expect(all.flatMap((page) => brokenLinks(page, read(page)))).toEqual([]);
@@ -73,6 +85,20 @@ it('the index names every page', () => {
   const index = 'docs/README.md';
   const text = read(index);
   expect(pages.filter((page) => page !== index && !text.includes(`(${relative('docs', page)})`))).toEqual([]);
+});
+
+it('only the upgrade notes name releases', () => {
+  const others = usersPages.filter((page) => page !== 'docs/upgrade-notes.md');
+  const named = others.flatMap((page) => namedReleases(read(page)).map((release) => `${page}: ${release}`));
+  expect(named).toEqual([]);
+  const example =
+    'Needs 1.2.0. Get `skein_1.1.0_amd64.deb` from 10.1.1.0.\n```\nh1  1.0.0\n```\nFrom 0.1.0 on';
+  expect(namedReleases(example)).toEqual(['1.2.0', '0.1.0']);
+});
+
+it("the users' pages have under 55,000 words", () => {
+  const words = usersPages.flatMap((page) => read(page).match(/\S+/g) ?? []);
+  expect(words.length).toBeLessThan(MAX_USERS_WORDS);
 });
 
 it('explained messages are in the source', () => {
