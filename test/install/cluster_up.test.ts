@@ -20,7 +20,6 @@ const MAKE_NEWER = `
 dpkg-deb -R "$1" "$2.tree" && cd "$2.tree"
 sed -i 's/^Version: .*/Version: ${NEWER}/' DEBIAN/control
 sed -i 's/"${SKEIN_VERSION}"/"${NEWER}"/' usr/lib/skein/dist/daemon/bundle.js
-rm usr/lib/skein/dist/daemon/bundle.js.*
 dpkg-deb --root-owner-group -Znone -b . "$2"`;
 
 describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('cluster up', { timeout: SERVER_LIMIT_MS }, () => {
