@@ -78,6 +78,7 @@ async function typeAdvised(world: World, line: string, host: Host): Promise<void
   const { stdout, stderr } = await world.terminal.type(line, { host, input: 'y\n' });
   if (verb !== undefined) {
     noteChoice(world, line, `${stdout}${stderr}`, choiceMs);
+    await restartApplication(world, line);
   }
 }
 
@@ -93,5 +94,14 @@ function noteChoice({ copyTimes, writers }: World, line: string, output: string,
           : realTimeOf(Date.parse(backupTime));
       ledger.giveUp(copyMs ?? choiceMs, choiceMs);
     }
+  }
+}
+
+/** The earlier data may have an older schema, which the application updates only at its start. */
+async function restartApplication({ terminal, writers }: World, line: string): Promise<void> {
+  for (const { application, project } of writers.filter(({ volumes }) =>
+    volumes.some((one) => line.includes(one)),
+  )) {
+    await terminal.type(`skein service update -d --force ${project.stack}_${application.services.web}`);
   }
 }
