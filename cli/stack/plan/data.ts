@@ -45,11 +45,7 @@ export function dataPlaces(
   const shared = new Set(copies.filter(({ State }) => State === 'shared').map(({ Name }) => Name));
   const found = [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
-    const slots = name.includes('{{') ? Math.max(1, writer?.spec.Mode?.Replicated?.Replicas ?? 1) : 1;
-    const all = Array.from(
-      { length: Math.min(slots, MAX_SLOTS) },
-      (_, index) => known.get(ofSlot(name, index + 1)) ?? [],
-    ).flat();
+    const all = slotNames(name, writer?.spec).flatMap((one) => known.get(one) ?? []);
     const homes = all.filter(({ State }) => State === 'home');
     const places = (homes.length > 0 ? homes : all).map(({ Hostname, NodeState }) =>
       NodeState === 'active' ? Hostname : `${Hostname} (${NodeState})`,
@@ -73,6 +69,12 @@ export function dataPlaces(
   return found.map(({ labelled, ...place }) => ({ ...place, mirror: mirrorChange(labelled, all) }));
 }
 
+/** The names that a mount's source has for the replicas. */
+function slotNames(source: string, spec: ServiceSpec | undefined): readonly string[] {
+  const slots = source.includes('{{') ? Math.max(1, spec?.Mode?.Replicated?.Replicas ?? 1) : 1;
+  return Array.from({ length: Math.min(slots, MAX_SLOTS) }, (_, index) => ofSlot(source, index + 1));
+}
+
 function outlook(use: Use, isShared: boolean): string {
   const driver = use.mount.VolumeOptions?.DriverConfig?.Name || 'local';
   if (driver !== 'local') {
@@ -84,7 +86,7 @@ function outlook(use: Use, isShared: boolean): string {
   if (isShared) {
     return 'on shared storage';
   }
-  if (isSpread(use) || volumeLabels(use.mount)['skein.wait-for-data'] === 'false') {
+  if (isSpread(use) || isCache(use.mount)) {
     return 'a copy on each node that needs it';
   }
   return use.mount.Type === 'bind'
@@ -96,9 +98,47 @@ function isOnServer({ VolumeOptions }: Mount): boolean {
   return /^(?:nfs|cifs|smb|ceph)/.test(VolumeOptions?.DriverConfig?.Options?.['type'] ?? '');
 }
 
+function isCache(mount: Mount): boolean {
+  return volumeLabels(mount)['skein.wait-for-data'] === 'false';
+}
+
 function isSpread({ mount, spec: { Mode } }: Use): boolean {
   return (
     (Mode?.Global !== undefined || (Mode?.Replicated?.Replicas ?? 1) > 1) && !mount.Source.includes('{{')
+  );
+}
+
+/**
+ * A person has released a volume, and now a service gets that name again, as in a rollback. Its task avoids the copy
+ * that was left, so it begins empty on another node, or waits if it has none.
+ */
+export function leftCopyWarnings(steps: readonly Change[], copies: readonly DataCopy[]): readonly string[] {
+  const byName = groupBy(copies, ({ Name }) => Name);
+  return steps.flatMap(({ spec }) =>
+    dataMounts(spec)
+      .filter((mount) => mount.Type !== 'bind' && !mount.ReadOnly)
+      .filter((mount) => !isOnServer(mount) && !isCache(mount) && !isSpread({ mount, spec }))
+      .flatMap(({ Source }) => slotNames(Source, spec))
+      .flatMap((name) => avoidedCopies(spec, byName.get(name) ?? []))
+      .map(
+        ({ Name, Hostname }) =>
+          `${spec.Name} may start empty, because volume ${Name} has no home, and its copy on ${Hostname} was left behind. To go on with that copy, run \`skein volume use --node ${Hostname} ${Name}\``,
+      ),
+  );
+}
+
+/** @param copies all of one name */
+function avoidedCopies(spec: ServiceSpec, copies: readonly DataCopy[]): readonly DataCopy[] {
+  const left = copies.filter(({ State, NodeState }) => State === 'left' && NodeState !== 'removed');
+  const hasPlace = copies.some(({ State }) => State === 'home' || State === 'shared');
+  return hasPlace || left.some((copy) => isPinnedTo(spec, copy)) ? [] : left;
+}
+
+/** A task returns to a left copy if a constraint asks for that very node. */
+function isPinnedTo({ TaskTemplate }: ServiceSpec, { NodeID, Hostname }: DataCopy): boolean {
+  const names = [`node.id==${NodeID}`, `node.hostname==${Hostname}`].map((one) => one.toLowerCase());
+  return (TaskTemplate.Placement?.Constraints ?? []).some((one) =>
+    names.includes(one.replaceAll(' ', '').toLowerCase()),
   );
 }
 

@@ -15,7 +15,7 @@ import {
   volumeLabels,
   type WantedStack,
 } from '../model.ts';
-import { type DataPlace, dataPlaces, hiddenFileWarnings, spreadWarnings } from './data.ts';
+import { type DataPlace, dataPlaces, hiddenFileWarnings, leftCopyWarnings, spreadWarnings } from './data.ts';
 import { domainProblems, openingWarnings } from './domains.ts';
 import { featureProblems } from './features.ts';
 import type { FileChange } from './files.ts';
@@ -162,6 +162,10 @@ function planSteps(
   return {
     steps,
     warnings: [
+      ...leftCopyWarnings(
+        steps.filter(({ action }) => action !== 'keep'),
+        cluster.copies,
+      ),
       ...spreadWarnings(steps),
       ...hiddenFileWarnings(cluster.stack, steps),
       ...lasting.flatMap((remarks) => remarks.warnings),
