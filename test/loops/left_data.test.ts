@@ -148,6 +148,43 @@ describe.each<[string, Wish, Wish, string]>([
   });
 });
 
+describe('the release of a database that was left on purpose', () => {
+  /** Without a constraint, which would lead a task back to the old copy. */
+  async function mountFreely(volume: string): Promise<void> {
+    const { placement: _, ...task } = specOf('s_db', { volumes: [`${volume}:/db`] }).task;
+    await scene.change('s_db', { task });
+    await scene.pass();
+  }
+
+  beforeEach(async () => {
+    await deploy('s_db');
+    await report('s_data', 'database');
+  });
+
+  it('is said to end the way back, unless the service still mounts the data', async () => {
+    await deploy('s_db', { volumes: ['s_data:/new'] });
+    expect(await findings()).toEqual([expect.stringMatching(/volume release --node n1 s_data`\.$/)]);
+    await mountFreely('s_new');
+    expect(await findings()).toEqual([expect.stringContaining('s_data`. That also ends the way back')]);
+  });
+
+  it.each(['before', 'after'])('is undone by the command of the plan, %s the way back', async (when) => {
+    const use = 'skein volume use --node n1 s_data';
+    await mountFreely('s_new');
+    await followAdvice();
+    if (when === 'before') {
+      await scene.type(use);
+    }
+    await mountFreely('s_data');
+    if (when === 'after') {
+      expect(scene.where('s_db')).toBe('n2');
+      await scene.type(use);
+    }
+    expect(scene.where('s_db')).toBe('n1');
+    expect(scene.copies('s_data')['n1']).toBe('home');
+  });
+});
+
 describe('no fault', () => {
   it.each<[string, Wish, Wish]>([
     ['a mount that moves with its setting', {}, { volumes: ['s_data:/new'], env: ['PGDATA=/new'] }],

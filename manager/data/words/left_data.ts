@@ -16,7 +16,13 @@ export function departureText(departure: Departure): string {
 
 export function departureFinding(departure: Departure): string {
   const { name, site } = departure.data;
-  return `${departureText(departure)}. If the change is intended, run \`${commandOn('release', name, site)}\`.`;
+  const release = `If the change is intended, run \`${commandOn('release', name, site)}\`.`;
+  // A service that still mounts the data keeps its home.
+  const isMounted = departure.change.kind === 'path' || departure.change.kind === 'image';
+  const cost = isMounted
+    ? ''
+    : ' That also ends the way back, because a rollback could then start empty. So wait until you need no rollback.';
+  return `${departureText(departure)}. ${release}${cost}`;
 }
 
 function changeText({ data: { lastUse }, change }: Departure): string {
