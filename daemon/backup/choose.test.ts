@@ -42,6 +42,13 @@ it('a time chooses the backup that is listed with it, and no later one', () => {
   expect(() => backupsUpTo(ALL, { ...NOW, at: 0 }, 'old')).toThrow('no backup');
 });
 
+it('a time before all backups is told the oldest one', () => {
+  expect(() => backupsUpTo(ALL, { ...NOW, at: 0 }, 'old')).toThrow(
+    /from that time or before.*\. The oldest is old1\w* of 1970-01-01T00:00:01Z$/,
+  );
+  expect(() => backupsUpTo([], { ...NOW, at: 0 }, 'old')).toThrow(/from that time or before$/);
+});
+
 it('a lost home does not get the data of another home of that name', () => {
   const found = lastPart(ALL.slice(1), { name: 'data', from: 'n2', otherHomes: ['n1'] });
   expect(found).toMatchObject({ backup: { time: 1500 }, part: { nodeId: 'n2' } });

@@ -73,11 +73,13 @@ export function backupsUpTo(
   const last = early.find(({ series }) => series === own?.series) ?? early[0];
   if (last === undefined) {
     const hasOthers = clusterId !== '' && all.some((one) => one.clusterId !== clusterId);
+    const oldest = known.findLast((one) => clusterId === '' || one.clusterId === clusterId);
+    const ofOldest = oldest === undefined ? '' : `. The oldest is ${sourceText(oldest)}`;
     const hint = hasOthers
       ? ': name one of another cluster with --backup, as `skein backup ls` lists them'
       : '';
     throw backupFailed(
-      `the repository has no backup${clusterId && ' of this cluster'}${at === undefined ? '' : ' from that time or before'}${hint}`,
+      `the repository has no backup${clusterId && ' of this cluster'}${at === undefined ? '' : ' from that time or before'}${hint}${ofOldest}`,
     );
   }
   const other = early.find((one) => one.clusterId !== last.clusterId);
