@@ -91,7 +91,10 @@ export interface NodeBackend {
   /** Restores the swarm of a backup on this node, which must be in none. */
   restore(request: RestoreRequest): Promise<Id>;
   leave(request: { readonly force: boolean }): Promise<void>;
-  /** Opens a locked manager. @throws SkeinError `unlock-key-wrong`, `unlock-key-malformed`, `not-locked` */
+  /**
+   * Opens a locked manager. One that is open already accepts its right key.
+   * @throws SkeinError `unlock-key-wrong`, `unlock-key-malformed`, `not-locked`
+   */
   unlock(unlockKey: string): Promise<void>;
   /** The managers' control service. @throws SkeinError `not-a-manager` (unavailable), `not-in-swarm`, `locked` */
   control(): ControlService;

@@ -1,5 +1,6 @@
 // The lock that seals this node's keys. The daemon reads it at its start, and an operator opens it. When autolock is
 // turned on, the manager process reports a new one.
+import { SkeinError } from '../../shared/errors.ts';
 import { LockFile, type LockState } from '../../shared/identity/lock_file.ts';
 import { Sealing } from '../../shared/identity/sealing.ts';
 import type { Random } from '../../shared/random.ts';
@@ -34,6 +35,23 @@ export class NodeLock {
     if (this.locked !== undefined) {
       this.opened = new Sealing(this.file.open(this.locked, unlockKey), this.random);
       this.locked = undefined;
+    }
+  }
+
+  /** True if autolock is on, and this key would unlock the manager after a restart. */
+  async fits(unlockKey: string): Promise<boolean> {
+    const state = await this.file.read();
+    if (state.kind !== 'locked') {
+      return false;
+    }
+    try {
+      this.file.open(state, unlockKey);
+      return true;
+    } catch (error) {
+      if (error instanceof SkeinError && ['unlock-key-malformed', 'unlock-key-wrong'].includes(error.code)) {
+        return false;
+      }
+      throw error;
     }
   }
 

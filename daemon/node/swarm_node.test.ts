@@ -7,7 +7,9 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { saveIdentity } from '../../shared/identity/files.ts';
 import type { Identity } from '../../shared/identity/identity.ts';
+import { LOCK_KEY_BYTES, LockFile } from '../../shared/identity/lock_file.ts';
 import { testCluster } from '../../shared/identity/test/test_cluster.ts';
+import { makeUnlockKey } from '../../shared/identity/unlock_key.ts';
 import { silentLogger } from '../../shared/log.ts';
 import type { NodeDescription, NodeRole } from '../../shared/model/node.ts';
 import type { ManagerStart } from '../../shared/protocol/manager_process.ts';
@@ -134,4 +136,25 @@ it('a new cluster that cannot be forced leaves the manager as it was', async () 
   const forced = node.init({ ...initRequest, advertiseAddr: '127.0.0.9', forceNewCluster: true });
   await expect(forced).rejects.toThrow('it cannot read its log');
   expect(node.status()).toMatchObject({ ...before, controlAvailable: true });
+});
+
+it('an unlocked manager accepts only its right key, and only with autolock', async () => {
+  const key = makeUnlockKey(systemRandom);
+  const lockKey = systemRandom.bytes(LOCK_KEY_BYTES);
+  const lock = new LockFile({ random: systemRandom }, { directory: join(root, 'manager') });
+  const isRefused = (given: string) =>
+    expect(node.unlock(given)).rejects.toMatchObject({ code: 'not-locked' });
+  await isRefused(key);
+  await node.init(initRequest);
+  await isRefused(key);
+
+  await lock.write(lockKey, key);
+  const before = [...told];
+  await node.unlock(key);
+  expect([node.status().state, told]).toEqual(['active', before]);
+  await isRefused(makeUnlockKey(systemRandom));
+  await isRefused('hunter2');
+
+  await lock.write(lockKey, '');
+  await isRefused(key);
 });

@@ -199,6 +199,10 @@ export class SwarmNode implements NodeBackend, Startable {
   unlock(unlockKey: string): Promise<void> {
     return this.changes.run(async () => {
       const state = await this.file.load();
+      // The package unlocks a manager after its upgrade, and a user's script may then do the same.
+      if (this.localState !== 'locked' && state !== undefined && (await this.lock.fits(unlockKey))) {
+        return;
+      }
       if (this.localState !== 'locked' || state === undefined) {
         throw notLocked();
       }
