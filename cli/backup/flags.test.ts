@@ -15,6 +15,19 @@ it('a shell reads the same values from a keys file', () => {
   );
 });
 
+it('each line that 1.2.0 took keeps its value, and gets no warning', () => {
+  const plain = fc.string({ unit: fc.constantFrom(...'a0_+/=.,:@%-'), minLength: 1 });
+  const quoted = fc.string({ unit: fc.constantFrom(...'ab0 \t"\\$#{}=;“”'), minLength: 1 });
+  fc.assert(
+    fc.property(plain, quoted, (A, B) => {
+      const content = `A=${A}\nexport B='${B}' \r\n`;
+      expect(parseKeys(content, 'keys')).toEqual({ A, B });
+      expect(doubtsAboutKeys(content, 'keys')).toEqual([]);
+    }),
+    { seed: 1, numRuns: 1_000, examples: [['=', '=']] },
+  );
+});
+
 it.each(['sesame', 'KEY="open sesame', 'KEY="a$sesame"', 'KEY=$sesame', 'KEY='])(
   'the line %s is refused and not repeated',
   (line) => {

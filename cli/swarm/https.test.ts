@@ -54,6 +54,13 @@ it('keys travel beside the labels', async () => {
   expect(binding.body).toHaveProperty('AcmeKeys', { DNS: '', EAB: 'key' });
 });
 
+it('a doubtful line of the DNS keys is sent, with a warning that names its key', async () => {
+  const { stderr, body } = await swarm('update --acme-dns dns_cf --acme-dns-keys-file -', 'CF_Token= word\n');
+  expect(body).toHaveProperty('AcmeKeys', { DNS: 'CF_Token= word\n' });
+  expect(stderr).toMatch(/^WARNING: --acme-dns-keys-file: line 1 .* CF_Token is taken as it stands/);
+  expect(stderr).not.toContain('word');
+});
+
 it('a key that is given in place of its file is not repeated', async () => {
   const { stderr, body } = await swarm('update --acme-eab-key-file c2VjcmV0');
   expect([stderr.includes('never an argument'), stderr.includes('c2VjcmV0'), body]).toEqual([

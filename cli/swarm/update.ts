@@ -1,4 +1,5 @@
 // skein swarm update: changes the settings of the whole swarm.
+import { doubtsAboutDnsKeys } from '../../shared/api/acme_keys.ts';
 import type { Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
@@ -34,7 +35,7 @@ export const command = defineCommand({
   ],
   flags: FLAGS,
   args: { min: 0, max: 0 },
-  async run({ api, stdin, stdout }, { flags, changed }) {
+  async run({ api, stdin, stdout, stderr }, { flags, changed }) {
     const names = Object.keys(FLAGS).filter((name): name is keyof typeof FLAGS => name in FLAGS);
     if (!names.some((name) => changed(name))) {
       throw new UsageError('nothing to update: give at least one option');
@@ -46,6 +47,9 @@ export const command = defineCommand({
       query: { version: Version.Index },
       body: { ...(await changeSpec(await withHttps(spec, flags, changed), flags, changed)), ...keys },
     });
+    for (const doubt of doubtsAboutDnsKeys(keys.AcmeKeys?.DNS ?? '')) {
+      stderr.write(`WARNING: --acme-dns-keys-file: ${doubt}\n`);
+    }
     stdout.write('Swarm updated.\n');
     if (flags.autolock && Spec.EncryptionConfig?.AutoLockManagers !== true) {
       stdout.write(unlockInstructions(await fetchUnlockKey(api)));

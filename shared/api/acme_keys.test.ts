@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the files have variables
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readDnsKeys, storedDnsKeys } from './acme_keys.ts';
+import { doubtsAboutDnsKeys, readDnsKeys, storedDnsKeys } from './acme_keys.ts';
 
 const keysOf = (file: string) => Object.fromEntries(storedDnsKeys(readDnsKeys(file).stored ?? ''));
 
@@ -36,17 +36,35 @@ it.each([
   ["A='${B} #1'", '${B} #1'],
 ])('reads %j as %j', (file, A) => {
   expect(keysOf(file)).toEqual({ A });
+  expect(doubtsAboutDnsKeys(file)).toEqual([]);
+});
+
+it.each([
+  ['TOKEN=a${sesame}', 'a${sesame}', 'has a $'],
+  ['TOKEN="${sesame}"', '${sesame}', 'has a $'],
+  ['TOKEN="sesame\\b"', 'sesame\\b', 'a backslash'],
+  ['TOKEN="sesame\\"s"', 'sesame\\"s', 'a backslash'],
+  ['TOKEN= sesame', ' sesame', 'a blank'],
+  ['TOKEN="sesame', '"sesame', 'closing quote'],
+  ["TOKEN='a'sesame", "'a'sesame", 'goes on after it'],
+])('reads %j as 1.2.0 did, with a warning that names only the key', (line, TOKEN, cause) => {
+  expect(keysOf(line)).toEqual({ TOKEN });
+  // The second line makes the leader store another form.
+  expect(keysOf(`${line}\nB = c`)).toEqual({ TOKEN, B: 'c' });
+  expect(doubtsAboutDnsKeys(line)).toEqual([expect.stringMatching(/^(?!.*sesame)line 1 .* TOKEN is taken/)]);
+  expect(doubtsAboutDnsKeys(line)[0]).toContain(cause);
 });
 
 it.each([
   ['A=sesame # note', 'has a #'],
   ['A=sesame\t#note', 'has a #'],
   ['A= # sesame', 'has a #'],
-  ['A=${sesame}', 'has a $'],
-  ['A="ses\\"ame"', 'a backslash'],
-  ['A= sesame', 'a blank'],
+  ['A = ${sesame}', 'has a $'],
+  ['A= "sesame"', 'outside its quotes'],
+  ['A="sesame"#note', 'outside its quotes'],
+  ['A="sesame\\"s" # of "the zone"', 'outside its quotes'],
   ['A=“sesame”', 'curly quotes'],
-  ['A="sesame', 'closing quote'],
+  ['A="sesame # note', 'closing quote'],
   ['A="sesame";', 'goes on after it'],
   ['A="sesame" B="c"', 'goes on after it'],
 ])('refuses %j, which could mean two values', (file, cause) => {

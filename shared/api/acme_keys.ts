@@ -5,6 +5,7 @@ import { readKeyFile } from '../formats/key_file.ts';
 export const MAX_ACME_KEYS_BYTES = 32 * 1024;
 
 const NAME = /^[A-Za-z_]\w{0,63}$/;
+const KEY_RULES = { names: NAME, earlierValue };
 const STORED_LINE = /^(?:export\s+)?([A-Za-z_]\w{0,63})=([^\0]*)$/;
 /** These choose what a program loads and runs, or where it leaves what it knows. */
 const REFUSED = [
@@ -24,7 +25,7 @@ export function readDnsKeys(text: string): DnsKeys {
   if (text.length > MAX_ACME_KEYS_BYTES) {
     return { problem: `it has more than ${MAX_ACME_KEYS_BYTES} bytes` };
   }
-  const read = readKeyFile(text, { names: NAME, earlierValue: (line) => storedKey(line)?.value });
+  const read = readKeyFile(text, KEY_RULES);
   if (read.keys === undefined) {
     return { problem: `line ${read.line} ${read.problem}` };
   }
@@ -54,6 +55,17 @@ export function readDnsKeys(text: string): DnsKeys {
     : { stored };
 }
 
+/** The warnings for a file that `readDnsKeys` takes. */
+export function doubtsAboutDnsKeys(text: string): readonly string[] {
+  const { keys = [] } = readKeyFile(text, KEY_RULES);
+  return keys
+    .filter(({ doubt }) => doubt !== undefined)
+    .map(
+      ({ line, name, doubt }) =>
+        `line ${line} ${doubt}. ${name} is taken as it stands. To leave no doubt, write ${name}='value'`,
+    );
+}
+
 /** The environment of the hook. Releases before 1.3.0 stored the file as it was, and its keys keep their meaning. */
 export function storedDnsKeys(stored: string): ReadonlyMap<string, string> {
   const keys = stored.split('\n').flatMap((line) => storedKey(line.trim()) ?? []);
@@ -63,6 +75,11 @@ export function storedDnsKeys(stored: string): ReadonlyMap<string, string> {
 function storedKey(line: string): { readonly name: string; readonly value: string } | undefined {
   const [, name, given = ''] = STORED_LINE.exec(line) ?? [];
   return name === undefined ? undefined : { name, value: /^(["'])(.*)\1$/.exec(given)?.[2] ?? given };
+}
+
+function earlierValue(line: string): string | undefined {
+  const value = storedKey(line)?.value;
+  return value === '' || value === '=' ? undefined : value;
 }
 
 function changesPrograms(name: string): boolean {

@@ -1,5 +1,6 @@
 // Reads a file of keys and passwords, which has the syntax of `.env`. A misread key shows only weeks later. So no variable is
-// expanded, and a line that could mean two values is refused. No problem quotes the file. Pure.
+// expanded, and a line that could mean two values is refused. If an earlier release took a value from it that may work,
+// that value counts, with a doubt. No problem or doubt quotes the file. Pure.
 import { envEntries, type EnvValue } from './env_syntax.ts';
 import { typedLines } from './typed_text.ts';
 
@@ -7,6 +8,8 @@ export interface Key {
   readonly line: number;
   readonly name: string;
   readonly value: string;
+  /** Why the line may mean another value. It continues a sentence about the line. */
+  readonly doubt?: string;
 }
 
 export type KeyFile =
@@ -23,6 +26,8 @@ type Reading = Omit<Key, 'line'> | { readonly problem: string };
 
 const QUOTE_IT = "write NAME='value', and a comment after the closing quote";
 const NO_KEY = 'is not NAME=value, or has an empty value';
+const OPEN_QUOTE = 'lacks a closing quote, or goes on after it';
+const NOT_EXPANDED = 'has a $, and no variable is expanded here';
 const VARIABLE = /\$[{$A-Za-z_]/;
 const BEGINNING = /^\s*(?:export\s+)?([^=:]*)[=:](.*)$/s;
 const QUOTED_WITH_COMMENT = /^(["'])(?:(?!\1).)*\1\s+#/s;
@@ -50,41 +55,52 @@ function readLine(line: string, { names, earlierValue }: KeyRules): Reading {
   if (entry === undefined || !names.test(entry.name) || line.includes('\0')) {
     return { problem: NO_KEY };
   }
+  const { name } = entry;
   const value = rest.length === 0 ? entry.value : undefined;
   // Earlier releases took the quotes and the comment for a part of the key, which no provider accepts.
   const earlier = QUOTED_WITH_COMMENT.test(written) ? undefined : earlierValue(line);
   // A bare token in base64 ends with `=` or `==`.
-  if (/^=?$/.test(earlier ?? value?.text ?? written)) {
+  if (earlier === undefined && /^=?$/.test(value?.text ?? written)) {
     return { problem: NO_KEY };
   }
-  if (value === undefined) {
-    // Such as 'a\' or "a"b", which `.env` cannot read at all.
-    const isOneValue = QUOTED.test(written) && rest.every((other) => other.value === undefined);
-    return isOneValue && earlier !== undefined
-      ? { name: entry.name, value: earlier }
-      : { problem: `lacks a closing quote, or goes on after it: ${QUOTE_IT}` };
+  if (value !== undefined) {
+    return readValue(name, value, written, earlier);
   }
-  const doubt = doubtAbout(value, written, earlier);
-  return doubt === undefined ? { name: entry.name, value: value.text } : { problem: `${doubt}: ${QUOTE_IT}` };
+  // Such as 'a\' or "a"b", which `.env` cannot read at all.
+  const isOneValue = QUOTED.test(written) && rest.every((other) => other.value === undefined);
+  if (earlier !== undefined && isOneValue) {
+    return { name, value: earlier };
+  }
+  // A generated password may begin with a quote. With a blank or a final semicolon, the line is meant for a shell.
+  return earlier !== undefined && !/\s|;$/.test(written)
+    ? { name, value: earlier, doubt: OPEN_QUOTE }
+    : { problem: `${OPEN_QUOTE}: ${QUOTE_IT}` };
 }
 
-function doubtAbout(
+function readValue(
+  name: string,
   { quote, text }: EnvValue,
   written: string,
   earlier: string | undefined,
-): string | undefined {
+): Reading {
+  const refuse = (cause: string) => ({ problem: `${cause}: ${QUOTE_IT}` });
   if (quote === '' && /\s#/.test(earlier ?? (text.startsWith('#') ? written : text))) {
-    return 'has a # that may begin a comment or belong to the value';
+    return refuse('has a # that may begin a comment or belong to the value');
   }
   if (quote === '' && /^[“”„‘’].*[“”‘’]$/.test(text)) {
-    return 'has the curly quotes of a word processor';
+    return refuse('has the curly quotes of a word processor');
+  }
+  if (earlier === undefined) {
+    return quote !== "'" && VARIABLE.test(text) ? refuse(NOT_EXPANDED) : { name, value: text };
+  }
+  if (earlier !== text) {
+    // From ` "a"` or `"a"#note`, earlier releases took the quotes too, which no provider accepts.
+    const tookQuotes = quote !== '' && (!QUOTED.test(written) || /["']\s+#/.test(written));
+    return tookQuotes
+      ? refuse('has a blank or a comment outside its quotes')
+      : { name, value: earlier, doubt: 'has a blank or a backslash that may belong to the value or not' };
   }
   // A plain `pa$word` has always been the password itself.
-  const mayBeVariable = earlier === undefined ? VARIABLE.test(text) : /\$\{\w.*\}/.test(text);
-  if (quote !== "'" && mayBeVariable) {
-    return 'has a $, and no variable is expanded here';
-  }
-  return earlier === undefined || earlier === text
-    ? undefined
-    : 'has a blank or a backslash that may belong to the value or not';
+  const mayBeVariable = quote !== "'" && /\$\{\w.*\}/.test(text);
+  return mayBeVariable ? { name, value: text, doubt: NOT_EXPANDED } : { name, value: text };
 }
