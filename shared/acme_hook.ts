@@ -2,10 +2,15 @@
 import { realpath, stat } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 
-/** People unpack a newer acme.sh here when a hook has aged. So it wins over Debian's package, which is also in `PATH`. */
-const LOCAL_FOLDER = '/usr/local/share/acme.sh';
-/** Of Debian's package, of acme.sh's own installer, and of people who unpack it. */
-const OTHER_FOLDERS = ['/usr/share/acme.sh', '/root/.acme.sh', '/opt/acme.sh'];
+const FOLDERS = {
+  /** Of Debian's package. A link in `PATH` leads here too. */
+  packaged: '/usr/share/acme.sh',
+  /** Of acme.sh's own installer. */
+  installed: '/root/.acme.sh',
+  /** People unpack a newer acme.sh here when a hook has aged. So it wins over the package, and over no other before it. */
+  local: '/usr/local/share/acme.sh',
+  optional: '/opt/acme.sh',
+};
 const WRITABLE_BY_OTHERS = 0o022;
 const EXECUTABLE = 0o100;
 
@@ -23,9 +28,9 @@ export function hookSearchPath(env: NodeJS.ProcessEnv): string {
 
 /**
  * @param hook an absolute path, or a name of acme.sh with or without `dns_`
- * @param searchPath as in `PATH`
+ * @param searchPath as in `PATH`. An acme.sh there comes first
  */
-export async function findHook(hook: string, searchPath: string): Promise<FoundHook> {
+export async function findHook(hook: string, searchPath: string, folders = FOLDERS): Promise<FoundHook> {
   if (isAbsolute(hook)) {
     const mode = (await fileAt(hook))?.mode ?? 0;
     return mode & EXECUTABLE
@@ -33,22 +38,32 @@ export async function findHook(hook: string, searchPath: string): Promise<FoundH
       : unusable(`there is no executable file ${hook}: install it on every manager`);
   }
   const name = `dns_${hook.replace(/^dns_/, '')}`;
+  const { packaged, installed, local, optional } = folders;
   let lacking: string | undefined;
-  for (const folder of [LOCAL_FOLDER, ...searchPath.split(':').filter(isAbsolute), ...OTHER_FOLDERS]) {
-    const library = await realpath(join(folder, 'acme.sh')).catch(() => '');
-    if (await fileAt(library)) {
-      const path = join(dirname(library), 'dnsapi', `${name}.sh`);
-      if (await fileAt(path)) {
-        return unlessOpen({ kind: 'acme.sh', library, path, name }, [library, path]);
-      }
-      lacking ??= path;
+  for (const folder of [...searchPath.split(':').filter(isAbsolute), packaged, installed, local, optional]) {
+    const copy = await copyIn(folder, name);
+    if (copy?.hasHook) {
+      const newer = dirname(copy.library) === packaged ? await copyIn(local, name) : undefined;
+      const { library, path } = newer?.hasHook ? newer : copy;
+      return unlessOpen({ kind: 'acme.sh', library, path, name }, [library, path]);
     }
+    lacking ??= copy?.path;
   }
   return unusable(
     lacking === undefined
-      ? `acme.sh is missing: install its package on every manager, or unpack it into ${LOCAL_FOLDER}`
-      : `acme.sh has no ${lacking}: check the name in --acme-dns, or unpack a newer acme.sh into ${LOCAL_FOLDER} on every manager`,
+      ? `acme.sh is missing: install its package on every manager, or unpack it into ${local}`
+      : `acme.sh has no ${lacking}: check the name in --acme-dns, or unpack a newer acme.sh into ${local} on every manager`,
   );
+}
+
+/** Undefined if the folder has no acme.sh. */
+async function copyIn(folder: string, name: string) {
+  const library = await realpath(join(folder, 'acme.sh')).catch(() => '');
+  if (!(await fileAt(library))) {
+    return undefined;
+  }
+  const path = join(dirname(library), 'dnsapi', `${name}.sh`);
+  return { library, path, hasHook: (await fileAt(path)) !== undefined };
 }
 
 /** The hook runs as root, and gets the keys. */
