@@ -63,13 +63,13 @@ export class Doctor {
     } as const;
     if (node.status().state === 'locked') {
       findings.push({ ...cutOff, problem: 'This manager is locked.', command: 'skein swarm unlock' });
+    } else if (connection?.state === 'disconnected' && connection.isRemoved) {
+      const problem = 'This node was removed from the cluster. Leave it, and join again. Its volumes stay.';
+      findings.push({ ...cutOff, problem, command: 'skein swarm leave --force' });
     } else if (facts.isManagerBehind) {
       findings.push(behindFinding(name, node.status().nodeId));
     } else if (managerProblem !== undefined) {
       findings.push({ ...cutOff, problem: managerProblem });
-    } else if (connection?.state === 'disconnected' && connection.isRemoved) {
-      const problem = 'This node was removed from the cluster. Leave it, and join again. Its volumes stay.';
-      findings.push({ ...cutOff, problem, command: 'skein swarm leave --force' });
     } else if (connection?.state === 'disconnected') {
       findings.push({ ...cutOff, problem: `The node has no session with the leader: ${connection.error}` });
     }

@@ -44,6 +44,16 @@ export function notAManager(): SkeinError {
   );
 }
 
+/** The managers refuse this node, because `node rm` has removed it. */
+export function nodeRemoved(): SkeinError {
+  return new SkeinError(
+    'unavailable',
+    'node-removed',
+    'This node was removed from the cluster. Run "skein swarm leave --force" here, and join again. Its volumes stay.',
+    { retryable: false },
+  );
+}
+
 /** @param reason why, when that is known */
 export function managerNotReady(reason: string): SkeinError {
   const why = reason === '' ? ": try again, or see the daemon's log" : `: ${reason}`;

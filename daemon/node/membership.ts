@@ -115,6 +115,12 @@ export class Membership implements Startable {
     return { identity: this.identity.get(), connection: this.agent.connection() };
   }
 
+  /** Whether a manager has told this node that it was removed. */
+  get isRemoved(): boolean {
+    const connection = this.agent.connection();
+    return connection.state === 'disconnected' && connection.isRemoved === true;
+  }
+
   get role(): NodeRole {
     return this.identity.get().role;
   }

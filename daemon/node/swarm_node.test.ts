@@ -43,12 +43,14 @@ let problem: Error | undefined;
 /** How a manager cannot start. */
 let hopeless: ManagerStart['kind'] | undefined;
 let role: NodeRole = 'worker';
+let isRemoved = false;
 let node: SwarmNode;
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'skt-node-'));
   told = [];
   hopeless = undefined;
+  isRemoved = false;
   const cluster = await testCluster();
   const agent: AgentHandle = {
     onSession: (listener) => {
@@ -56,7 +58,7 @@ beforeEach(async () => {
       listener({ desiredRole: role, managers: [], rootCertPem: '' });
       return () => undefined;
     },
-    connection: () => ({ state: 'disconnected', error: '' }),
+    connection: () => ({ state: 'disconnected', error: '', isRemoved }),
     checkNetworks: async () => [],
     homesOf: async () => [],
     isMounted: async () => false,
@@ -157,4 +159,22 @@ it('an unlocked manager accepts only its right key, and only with autolock', asy
 
   await lock.write(lockKey, '');
   await isRefused(key);
+});
+
+it('a removed manager answers with the way back, which works', async () => {
+  await node.init(initRequest);
+  isRemoved = true;
+  const wayBack = /was removed from the cluster.*skein swarm leave --force/;
+  expect(() => node.control()).toThrow(wayBack);
+  await expect(node.leave({ force: false })).rejects.toThrow(wayBack);
+  await node.leave({ force: true });
+  isRemoved = false;
+  await node.join(joinRequest);
+  expect(node.status().state).toBe('active');
+});
+
+it('a removed manager can still force a new cluster', async () => {
+  await node.init(initRequest);
+  isRemoved = true;
+  await expect(node.init({ ...initRequest, forceNewCluster: true })).resolves.toMatch(/./);
 });

@@ -32,7 +32,14 @@ import type {
 } from '../api/backend.ts';
 import { hostOf, resolveAddresses } from '../host/addresses.ts';
 import { routeSource } from '../host/route_source.ts';
-import { alreadyInSwarm, leaveLockedNeedsForce, noSwarm, notInSwarm, notLocked } from './errors.ts';
+import {
+  alreadyInSwarm,
+  leaveLockedNeedsForce,
+  nodeRemoved,
+  noSwarm,
+  notInSwarm,
+  notLocked,
+} from './errors.ts';
 import { type Enrolment, type FirstEntry, foundCluster, joinCluster } from './first_entry.ts';
 import { IdentityStore } from './identity_store.ts';
 import { removeBackupFiles, withBackupFile } from './incoming_backup.ts';
@@ -283,6 +290,10 @@ export class SwarmNode implements NodeBackend, Startable {
 
   private localManager(): LocalManager {
     const { localState, membership, manager } = this;
+    if (membership?.isRemoved) {
+      // Its manager would find no leader, and advise a new cluster beside the living one.
+      throw nodeRemoved();
+    }
     return usableManager({ localState, role: membership?.role, local: manager.local, error: manager.error });
   }
 
@@ -411,6 +422,9 @@ export class SwarmNode implements NodeBackend, Startable {
       throw notInSwarm();
     }
     const { role, nodeId } = membership;
+    if (role === 'manager' && !force && membership.isRemoved) {
+      throw nodeRemoved();
+    }
     if (role !== 'manager' || force) {
       await membership.handOver();
     }

@@ -8,9 +8,11 @@ import { Doctor } from '../../daemon/doctor/doctor.ts';
 import { titleOf } from '../../manager/watch/alerts/channels/words.ts';
 import { findingMetrics } from '../../manager/watch/metrics/finding_metrics.ts';
 import { KINDS } from '../../shared/doctor/kinds.ts';
+import { noLeader } from '../../shared/rpc/errors.ts';
 import { entryOf } from '../../ui/model/findings.ts';
 import { CONTEXT } from '../loops/operated.ts';
 import { soundFacts } from '../support/sound_facts.ts';
+import { VirtualClock } from '../support/virtual_clock.ts';
 import { DATA_ROWS } from './data_rows.ts';
 import { NODE_ROWS } from './node_rows.ts';
 import { WatchedScene } from './scene.ts';
@@ -90,4 +92,22 @@ it('node-cut-off is told by the doctor of a locked manager, until it is unlocked
   expect(text).toContain('Run there: skein swarm unlock');
   node.state = 'active';
   expect((await doctor.report(CONTEXT.signal)).Findings).toEqual([]);
+});
+
+it('the doctor of a removed manager advises to leave, and no new cluster', async () => {
+  const node = {
+    standing: () => ({
+      identity: { role: 'manager' },
+      connection: { state: 'disconnected', isRemoved: true },
+    }),
+    status: () => ({ state: 'active' }),
+    control: () => ({ getCluster: () => Promise.reject(noLeader()) }),
+  };
+  const doctor = Object.assign(Reflect.construct(Doctor, [{ node, clock: new VirtualClock() }, {}]), {
+    facts: async () => soundFacts(0),
+  });
+  const text = doctorText(await doctor.report(CONTEXT.signal));
+  expect(text).toContain('This node was removed from the cluster.');
+  expect(text).toContain('Run there: skein swarm leave --force');
+  expect(text).not.toContain('--force-new-cluster');
 });

@@ -133,6 +133,22 @@ describe('the agent', () => {
     await scene.agent.stop();
   });
 
+  it.each([
+    ['a session begins', () => Object.assign(scene.managers, { leader: 'b:2377' })],
+    ['its managers change', () => scene.agent.move({ managers: MANAGERS, address: '', vtepAddress: '' })],
+  ])('remembers that its node was removed until %s', async (_, change) => {
+    scene.managers.remover = 'a:2377';
+    await scene.agent.start();
+    await scene.clock.advance(1_000);
+    scene.managers.remover = '';
+    await scene.clock.advance(1_000);
+    expect(scene.agent.connection()).toMatchObject({ error: 'not the leader', isRemoved: true });
+    change();
+    await scene.clock.advance(10_000);
+    expect(scene.agent.connection()).not.toHaveProperty('isRemoved');
+    await scene.agent.stop();
+  });
+
   it('counts as without a leader from its start or the end of a session until assignments come', async () => {
     scene.managers.leader = 'a:2377';
     await scene.agent.start();

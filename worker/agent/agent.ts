@@ -101,6 +101,10 @@ export interface AgentOptions {
 
 const REMOVED_CODES: readonly string[] = ['certificate-revoked', 'node-removed'];
 
+/**
+ * `isRemoved` lasts until a session begins or the managers change. A removed manager also asks itself in turn, and knows
+ * nothing of its removal.
+ */
 export type AgentConnection =
   | { readonly state: 'disconnected'; readonly error: string; readonly isRemoved?: boolean }
   | { readonly state: 'connected'; readonly managerAddress: string; readonly sessionId: string };
@@ -244,6 +248,9 @@ export class Agent implements Startable {
   move(place: Pick<AgentOptions, 'managers' | 'address' | 'vtepAddress'>): void {
     this.options = { ...this.options, ...place };
     this.book.tell(place.managers);
+    if (this.state.state === 'disconnected') {
+      this.state = { state: 'disconnected', error: this.state.error };
+    }
     this.current?.abandon(addressChanged());
   }
 
@@ -267,7 +274,8 @@ export class Agent implements Startable {
         }
         const pauseMs = pause.next();
         const { failures } = pause;
-        const isRemoved = error instanceof SkeinError && REMOVED_CODES.includes(error.code);
+        const wasRemoved = this.state.state === 'disconnected' && this.state.isRemoved;
+        const isRemoved = wasRemoved || (error instanceof SkeinError && REMOVED_CODES.includes(error.code));
         this.state = { state: 'disconnected', error: errorMessage(error), ...(isRemoved && { isRemoved }) };
         this.dependencies.log.info({ manager: address, error: errorMessage(error), failures }, 'no session');
         this.book.failed(address, error, this.dependencies.clock.monotonic());

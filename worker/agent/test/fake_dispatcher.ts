@@ -11,6 +11,8 @@ import { AsyncQueue } from '../../../shared/async/queue.ts';
 export class FakeManagers {
   /** Address of the leader; empty while there is none. */
   leader = '';
+  /** Address of a manager which knows that the node was removed. */
+  remover = '';
   /** Everything that happened, one line each. */
   readonly transcript: string[] = [];
   readonly received: AgentMessage[] = [];
@@ -43,6 +45,9 @@ export class FakeManagers {
     messages: AsyncIterable<AgentMessage>,
     context: CallContext,
   ): AsyncGenerator<DispatcherMessage, void, undefined> {
+    if (address === this.remover) {
+      throw new SkeinError('unauthenticated', 'certificate-revoked', 'the node was removed from the cluster');
+    }
     if (address !== this.leader) {
       this.transcript.push(`${address} refuses`);
       throw new SkeinError('unavailable', 'not-leader', 'not the leader', {
