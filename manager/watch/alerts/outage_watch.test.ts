@@ -1,5 +1,6 @@
 // A manager without a leader, with a virtual clock and channels in memory.
 import { expect, it, onTestFinished } from 'vitest';
+import { certificateRefused } from '../../../shared/identity/errors.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import type { Outage } from '../../../shared/protocol/alerts.ts';
 import { memoryStore } from '../../../test/support/memory_store.ts';
@@ -9,10 +10,15 @@ import { channelFailed } from './errors.ts';
 import { OutageWatch } from './outage_watch.ts';
 import { putChannel } from './records.ts';
 
+const SILENCE = new Error('no other manager answers');
+const REMOVAL = certificateRefused('certificate-revoked', 'this node was removed');
+
 it.each([
-  { reached: [], ends: [] },
-  { reached: ['phone'], ends: [['phone']] },
-])('a manager that has reached the channels $reached reports the ends $ends', async ({ reached, ends }) => {
+  { reached: [], answer: SILENCE, ends: [] },
+  { reached: ['phone'], answer: SILENCE, ends: [['phone']] },
+  { reached: ['phone'], answer: REMOVAL, ends: [] },
+])('a manager that reaches $reached and hears $answer.message reports the ends $ends', async (row) => {
+  const { reached, answer, ends } = row;
   const clock = new VirtualClock();
   const store = memoryStore({ clock });
   await store.update((tx) => {
@@ -21,7 +27,8 @@ it.each([
       putChannel(tx, { ...spec, delivered: 0, error: '', failingSince: 0 });
     }
   });
-  const alone = { raftId: 1, leaderId: 0, members: [] } as Partial<RaftStatus> as RaftStatus;
+  const members = [{ raftId: 2, nodeId: 'm2', address: 'b:2377', learner: false }];
+  const alone = { raftId: 1, leaderId: 0, members } as Partial<RaftStatus> as RaftStatus;
   const listeners: ((status: RaftStatus) => void)[] = [];
   const reported: Outage[] = [];
   const watch = new OutageWatch({
@@ -40,7 +47,7 @@ it.each([
         throw channelFailed('there is no route to the host');
       }
     },
-    probe: () => Promise.reject(new Error('no other manager answers')),
+    probe: () => Promise.reject(answer),
     leader: { endOutage: async (outage) => void reported.push(outage) },
     memory: { read: async () => undefined, write: async () => undefined },
   });

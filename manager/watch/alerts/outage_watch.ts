@@ -4,7 +4,7 @@ import { PassLoop } from '../../../shared/async/pass_loop.ts';
 import { withTimeLimit } from '../../../shared/async/time_limit.ts';
 import type { Clock, Timer } from '../../../shared/clock.ts';
 import { nameOf } from '../../../shared/doctor/cluster_checks.ts';
-import { errorMessage } from '../../../shared/errors.ts';
+import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Startable } from '../../../shared/lifecycle.ts';
 import type { Logger } from '../../../shared/log.ts';
 import type { Channel } from '../../../shared/model/alert.ts';
@@ -132,17 +132,24 @@ export class OutageWatch implements Startable {
     return this.outage?.told.find(({ channel }) => channel === name)?.at;
   }
 
-  /** A manager that has a leader means that only this one is cut off. The leader tells of that. */
+  /**
+   * A manager that has a leader means that only this one is cut off. The leader tells of that. A manager that was removed
+   * stays silent too, because the cluster goes on without it.
+   */
   private async hasTurn(lastedMs: number): Promise<boolean> {
     const { clock, raft, probe } = this.dependencies;
     const { raftId, members } = raft.status();
     const limit = { clock, limitMs: PROBE_MS, signal: this.ending.signal };
     const others = members.filter((member) => member.raftId !== raftId);
+    let isRemoved = false;
     const answers = await Promise.all(
       others.map((member) =>
         withTimeLimit(limit, (signal) => probe(member.address, member.nodeId, signal)).then(
           (state) => ({ ...state, isBefore: member.raftId < raftId }),
-          () => undefined,
+          (error: unknown) => {
+            isRemoved ||= error instanceof SkeinError && error.code === 'certificate-revoked';
+            return undefined;
+          },
         ),
       ),
     );
@@ -151,6 +158,7 @@ export class OutageWatch implements Startable {
       .map(({ nodeId }) => this.nameOf(nodeId));
     const before = answers.filter((answer) => answer?.isBefore).length;
     return (
+      !isRemoved &&
       lastedMs >= LASTING_MS + before * TURN_MS &&
       !answers.some((answer) => answer?.hasQuorum || answer?.hasToldOutage)
     );
