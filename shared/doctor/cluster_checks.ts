@@ -52,6 +52,7 @@ export interface ClusterState {
   readonly nodes: readonly Node[];
   /** The node whose skeind has asked for the report. */
   readonly answeringNodeId?: string | undefined;
+  readonly hasAutolock?: boolean | undefined;
   readonly services: readonly Service[];
   /** With those that have ended. */
   readonly tasks: readonly Task[];
@@ -117,20 +118,25 @@ export function unexamined(node: Node, severity: Finding['severity'], reason: st
   };
 }
 
-function checkManagers({ nodes, answeringNodeId }: ClusterState): readonly Finding[] {
+function checkManagers({ nodes, answeringNodeId, hasAutolock }: ClusterState): readonly Finding[] {
   const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
   const lost = managers.filter(({ managerStatus }) => managerStatus?.reachability === 'unreachable');
   const workers = nodes.filter(
     ({ managerStatus, status }) => managerStatus === undefined && status.state === 'ready',
   );
   const spare = Math.floor((managers.length - 1) / 2) - lost.length;
+  // A locked manager has no session, so it looks like one that is off.
+  const lockHint = ({ id, status }: Node) =>
+    hasAutolock && status.state !== 'ready' && id !== answeringNodeId
+      ? ' Autolock is on, so a restarted manager is locked until you run `skein swarm unlock` there.'
+      : '';
   const findings = lost.map(
     (node): Finding => ({
       kind: 'manager-unreachable',
       severity: spare > 0 ? 'warning' : 'critical',
       check: 'managers',
       node: nameOf(node),
-      problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.`,
+      problem: `The leader cannot reach this manager. The cluster can lose ${spare > 0 ? spare : 'no'} more.${lockHint(node)}`,
       command: node.id === answeringNodeId ? READ_LOG : START_DAEMON,
       // Its skeind runs. Its raft files may be damaged, or those of an earlier member.
       ...(node.status.state === 'ready' && { otherwise: [rejoinCommand(referenceOf(node, nodes))] }),

@@ -111,3 +111,20 @@ it('the doctor of a removed manager advises to leave, and no new cluster', async
   expect(text).toContain('Run there: skein swarm leave --force');
   expect(text).not.toContain('--force-new-cluster');
 });
+
+it('a manager that is down may be locked only if the cluster has autolock', async () => {
+  const scene = new WatchedScene();
+  await scene.start();
+  onTestFinished(() => scene.stop());
+  const problem = async () =>
+    (await views(scene)).findings.find(({ Kind }) => Kind === 'manager-unreachable')?.Problem;
+  await NODE_ROWS['manager-unreachable']?.provoke(scene);
+  await scene.setNode('n2', { state: 'down' });
+  expect(await problem()).not.toContain('unlock');
+  await scene.store.update((tx) => {
+    for (const cluster of [...tx.all('cluster')]) {
+      tx.update('cluster', { ...cluster, spec: { ...cluster.spec, encryption: { autoLockManagers: true } } });
+    }
+  });
+  expect(await problem()).toContain('is locked until you run `skein swarm unlock` there');
+});

@@ -55,6 +55,7 @@ export async function clusterFindings(
     timeOfDay: store.timeOfDay(),
     nodes: [...view.all('node')],
     answeringNodeId,
+    hasAutolock: [...view.all('cluster')].some(({ spec }) => spec.encryption.autoLockManagers),
     services,
     tasks,
     copies,
