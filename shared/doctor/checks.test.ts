@@ -96,6 +96,12 @@ it('a closed tunnel is blamed on the node that all others miss', () => {
 const manager = (id: string, reachability: 'reachable' | 'unreachable' = 'reachable'): Node =>
   node({ id, role: 'manager', managerStatus: { raftId: 1, address: '', leader: id === 'a', reachability } });
 
+it('two managers without a worker are first offered a third', () => {
+  expect(checkCluster({ nodes: [manager('a'), manager('b')], services: [], tasks: [] }, 0)).toMatchObject([
+    { command: 'skein swarm join-token manager', otherwise: ['skein node demote b'] },
+  ]);
+});
+
 it('a fourth manager that is lost is the one to demote', () => {
   const nodes = [manager('a'), manager('b'), manager('c'), manager('d', 'unreachable')];
   const findings = checkCluster({ nodes, services: [], tasks: [] }, 0);

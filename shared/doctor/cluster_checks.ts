@@ -144,8 +144,20 @@ function checkManagers({ nodes, answeringNodeId, hasAutolock }: ClusterState): r
   );
   const change = (verb: string, some: readonly Node[]) =>
     `skein node ${verb} ${some.map((node) => referenceOf(node, nodes)).join(' ')}`;
-  if (managers.length % 2 === 0 && managers.length > 0) {
-    const followers = [...lost, ...managers.filter(({ managerStatus }) => !managerStatus?.leader)];
+  const followers = [...lost, ...managers.filter(({ managerStatus }) => !managerStatus?.leader)];
+  if (managers.length === 2 && workers.length === 0 && lost.length === 0) {
+    findings.push({
+      kind: 'manager-count',
+      severity: 'warning',
+      check: 'managers',
+      node: '',
+      isAdvice: true,
+      problem:
+        '2 managers survive no more failures than 1. Add a third host as a manager. Demote one only if you add none, because a single manager has no spare.',
+      command: 'skein swarm join-token manager',
+      otherwise: [change('demote', followers.slice(0, 1))],
+    });
+  } else if (managers.length % 2 === 0 && managers.length > 0) {
     findings.push({
       kind: 'manager-count',
       severity: 'warning',

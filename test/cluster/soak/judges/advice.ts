@@ -10,7 +10,8 @@ import { look } from './truth.ts';
 
 const END_MS = 180_000;
 /** These only show something, so they need not end the finding. */
-const SHOWS = /^skein (?:doctor|info|version|(?:\w+ )?(?:ls|ps|logs|status|runs|history|inspect|df))\b/;
+const SHOWS =
+  /^skein (?:doctor|info|version|swarm join-token|(?:\w+ )?(?:ls|ps|logs|status|runs|history|inspect|df))\b/;
 /** These choose other data. */
 const GIVES_UP = /^skein volume (restore|use|release)\b/;
 
