@@ -40,7 +40,7 @@ export function storeFacts(world: World, host: Host): string[] {
 function hasProxy({ services }: World, network: NetworkJson): boolean {
   return services.some(
     (service) =>
-      'skein.domain' in Object(service.Spec['Labels']) &&
+      Boolean(Object(service.Spec['Labels'])['skein.domain']) &&
       !network.Ingress &&
       virtualOn(service, network).length > 0,
   );
