@@ -2,7 +2,7 @@
 import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../support/command.ts';
-import { type Host, lab, projectRoot, stateOf } from '../support/lab.ts';
+import { addressOf, type Host, lab, projectRoot, stateOf } from '../support/lab.ts';
 import { startSshd } from '../support/sshd.ts';
 
 export const HOSTS: readonly Host[] = ['h1', 'h2', 'h3'];
@@ -50,7 +50,7 @@ export class Machines {
       await symlink(join(this.evidence, `${host}.log`), join(stateOf(host), 'skeind.log'));
     }
     await lab.up(HOSTS.length, this.environmentOf('h1'));
-    await Promise.all(HOSTS.map((host) => startSshd(host)));
+    await Promise.all(HOSTS.map((host) => this.letIn(host)));
   }
 
   async end(): Promise<void> {
@@ -73,6 +73,12 @@ export class Machines {
 
   async boot(host: Host): Promise<void> {
     await lab.boot(host, this.environmentOf(host));
+    await this.letIn(host);
+  }
+
+  /** A host of the lab has a new MAC address after each boot, and this machine would use the old one for half a minute. */
+  private async letIn(host: Host): Promise<void> {
+    await run('ip', ['neighbour', 'flush', 'to', addressOf(host)]);
     await startSshd(host);
   }
 
