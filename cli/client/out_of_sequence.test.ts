@@ -16,10 +16,21 @@ async function changedMeanwhile(times: number, message = 'update out of sequence
       Mode: { Replicated: { Replicas: 1 } },
     },
   });
+  const other = (Index: number) => ({
+    ID: 'n1',
+    Version: { Index },
+    Spec: { Labels: { written: String(Index) }, EncryptionConfig: { AutoLockManagers: true } },
+    JoinTokens: { Worker: 'token' },
+  });
+  const update = () => (updates().length <= times ? { status: 500, json: { message } } : { json: {} });
   daemon.answers = {
     'GET /services/db': () => ({ json: service(updates().length) }),
-    'POST /services/s1/update': () =>
-      updates().length <= times ? { status: 500, json: { message } } : { json: {} },
+    'GET /nodes/h1': () => ({ json: other(updates().length) }),
+    'GET /swarm': () => ({ json: other(updates().length) }),
+    'POST /services/s1/update': update,
+    'POST /nodes/n1/update': update,
+    'POST /swarm/update': update,
+    'GET /swarm/unlockkey': () => ({ json: { UnlockKey: 'key' } }),
   };
   return { updates, type: (line: string) => skein(line.split(' '), { host: daemon.host }) };
 }
@@ -36,6 +47,21 @@ it.each(['service scale -d db=2', 'service update -d --replicas 2 db'])(
     });
   },
 );
+
+it.each([
+  'node drain --cancel h1',
+  'node update --availability pause h1',
+  'node promote h1',
+  'swarm update --task-history-limit 3',
+  'swarm ca --rotate -d',
+  'swarm join-token --rotate -q worker',
+  'swarm unlock-key --rotate -q',
+])('%s keeps what the managers wrote meanwhile', async (line) => {
+  const { updates, type } = await changedMeanwhile(2);
+  expect(await type(line)).toMatchObject({ code: 0, stderr: '' });
+  expect(updates().map(({ query }) => query.get('version'))).toEqual(['0', '1', '2']);
+  expect(updates().at(-1)?.body).toMatchObject({ Labels: { written: '2' } });
+});
 
 it.each([
   ['service scale -d db=2', 'update out of sequence', 10],

@@ -1,5 +1,5 @@
 // Repeats an update that was refused because its object has changed since it was read. The managers also write services,
-// for example their status.
+// nodes and the swarm, for example their status.
 import { type Client, hasCode } from './client.ts';
 import type { Service } from './types.ts';
 

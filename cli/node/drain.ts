@@ -9,6 +9,7 @@ import { localTime, naturalOrder } from '../../shared/formats/units.ts';
 import { printable } from '../format/cells.ts';
 import { type DataMove, type DataMoves, followDataMoves, reportMoves } from '../progress/data_moves.ts';
 import { followMoves, hasEnded, hostNames, isArriving, moveStates, tasksInSlots } from '../progress/moves.ts';
+import { changeNode } from './change.ts';
 import { getNode } from './self.ts';
 
 export const command = defineCommand({
@@ -31,15 +32,12 @@ export const command = defineCommand({
   args: { min: 1, max: 1 },
   async run(context, { flags, args: [ref = ''] }) {
     const { api, stdout } = context;
-    const { ID: id, Spec: spec, Version: version } = await getNode(api, ref);
     if (flags.cancel) {
-      await api.post(`/nodes/${id}/update`, {
-        query: { version: version.Index },
-        body: { ...spec, Availability: 'active' },
-      });
+      await changeNode(api, ref, (spec) => ({ ...spec, Availability: 'active' }));
       stdout.write(`${ref} is active\n`);
       return 0;
     }
+    const { ID: id } = await getNode(api, ref);
     const begin = flags['move-data'] ? beginWithData : beginWithoutData;
     const { node, moves } = await begin(context, id, flags.deadline);
     if (node.DrainDeadline !== undefined && !flags.quiet) {

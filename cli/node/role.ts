@@ -1,8 +1,7 @@
 // What promote and demote have in common: a new role for nodes that do not have it yet.
-import { untilInSequence } from '../client/out_of_sequence.ts';
 import type { Context } from '../context.ts';
 import { forEach } from '../each.ts';
-import { getNode } from './self.ts';
+import { changeNode } from './change.ts';
 
 export function changeRole(
   { api, stdout }: Context,
@@ -10,18 +9,14 @@ export function changeRole(
   role: 'manager' | 'worker',
   done: string,
 ): Promise<number> {
-  const change = async (ref: string) => {
-    const node = await getNode(api, ref);
-    if (node.Spec.Role === role) {
-      stdout.write(`Node ${node.ID} is already a ${role}.\n`);
-      return;
+  return forEach(refs, async (ref) => {
+    const { ID, Spec } = await changeNode(api, ref, (spec) =>
+      spec.Role === role ? undefined : { ...spec, Role: role },
+    );
+    if (Spec.Role === role) {
+      stdout.write(`Node ${ID} is already a ${role}.\n`);
+    } else {
+      stdout.write(role === 'manager' ? `Node ${ref} ${done}.\n` : `Manager ${ref} ${done}.\n`);
     }
-    await api.post(`/nodes/${node.ID}/update`, {
-      query: { version: node.Version.Index },
-      body: { ...node.Spec, Role: role },
-    });
-    stdout.write(role === 'manager' ? `Node ${ref} ${done}.\n` : `Manager ${ref} ${done}.\n`);
-  };
-  // A demoted leader causes an election, and the new one writes the other managers.
-  return forEach(refs, (ref) => untilInSequence(() => change(ref)));
+  });
 }

@@ -1,10 +1,9 @@
 // skein node update: availability, role and labels of a node.
-import type { NodeSpec } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { list, text } from '../flags/flag.ts';
 import { toMap } from '../opts/pairs.ts';
-import { getNode } from './self.ts';
+import { changeNode } from './change.ts';
 
 export const command = defineCommand({
   usage: 'node update [OPTIONS] NODE',
@@ -21,14 +20,12 @@ export const command = defineCommand({
   },
   args: { min: 1, max: 1 },
   async run({ api, stdout }, { flags, args: [ref = ''] }) {
-    const node = await getNode(api, ref);
-    const spec: NodeSpec = {
-      ...node.Spec,
-      Labels: changeLabels(node.Spec.Labels ?? {}, flags['label-add'], flags['label-rm']),
+    await changeNode(api, ref, (spec) => ({
+      ...spec,
+      Labels: changeLabels(spec.Labels ?? {}, flags['label-add'], flags['label-rm']),
       ...(flags.availability !== undefined && { Availability: flags.availability.toLowerCase() }),
       ...(flags.role !== undefined && { Role: flags.role.toLowerCase() }),
-    };
-    await api.post(`/nodes/${node.ID}/update`, { query: { version: node.Version.Index }, body: spec });
+    }));
     stdout.write(`${ref}\n`);
     return 0;
   },

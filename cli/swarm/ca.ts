@@ -6,6 +6,7 @@ import { CliError, UsageError } from '../errors.ts';
 import { text, toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
 import { followMoves } from '../progress/moves.ts';
+import { changeSwarm } from './change.ts';
 import { readExternalCas, readPem, SPEC_FLAGS } from './flags.ts';
 import { awaitedNodes, namesOf, rotationProgress } from './rotation.ts';
 
@@ -34,8 +35,8 @@ export const command = defineCommand({
   args: { min: 0, max: 0 },
   async run(context, { flags, changed }) {
     const { api } = context;
-    const swarm = await api.get<Swarm>('/swarm');
     if (!flags.rotate) {
+      const swarm = await api.get<Swarm>('/swarm');
       if (changed('ca-cert') || changed('ca-key') || changed('cert-expiry') || changed('external-ca')) {
         throw new UsageError('these flags require --rotate');
       }
@@ -43,7 +44,6 @@ export const command = defineCommand({
       await noteRotation(context, swarm);
       return 0;
     }
-    const { Version, Spec } = swarm;
     const { 'ca-cert': certificate, 'ca-key': key, 'cert-expiry': expiry, 'external-ca': signers } = flags;
     if (certificate === undefined && (key !== undefined || signers.length > 0)) {
       throw new UsageError('--ca-key and --external-ca need the root certificate: give --ca-cert too');
@@ -51,16 +51,16 @@ export const command = defineCommand({
     if (certificate !== undefined && key === undefined && signers.length === 0) {
       throw new UsageError('--ca-cert needs --ca-key or --external-ca');
     }
-    const CAConfig = {
-      ...Spec.CAConfig,
-      ...(certificate === undefined
-        ? { ForceRotate: (Spec.CAConfig?.ForceRotate ?? 0) + 1 }
-        : { SigningCACert: await readPem(certificate) }),
+    const given = {
+      ...(certificate !== undefined && { SigningCACert: await readPem(certificate) }),
       ...(key !== undefined && { SigningCAKey: await readPem(key) }),
       ...(expiry !== undefined && { NodeCertExpiry: expiry }),
       ...(signers.length > 0 && { ExternalCAs: await readExternalCas(signers) }),
     };
-    await api.post('/swarm/update', { query: { version: Version.Index }, body: { ...Spec, CAConfig } });
+    await changeSwarm(api, (spec) => {
+      const forced = certificate === undefined && { ForceRotate: (spec.CAConfig?.ForceRotate ?? 0) + 1 };
+      return { ...spec, CAConfig: { ...spec.CAConfig, ...forced, ...given } };
+    });
     // With --format the output is for a program.
     const rotated = flags.detach
       ? undefined

@@ -5,6 +5,7 @@ import { defineCommand } from '../command.ts';
 import { CliError, UsageError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
+import { changeSwarm } from './change.ts';
 import { joinInstructions, managerAddress } from './join_instructions.ts';
 
 export const command = defineCommand({
@@ -27,13 +28,8 @@ export const command = defineCommand({
       throw new UsageError(`unknown role ${role}`);
     }
     if (flags.rotate) {
-      const { Version, Spec } = await api.get<Swarm>('/swarm');
-      await api.post('/swarm/update', {
-        query: {
-          version: Version.Index,
-          [role === 'worker' ? 'rotateWorkerToken' : 'rotateManagerToken']: true,
-        },
-        body: Spec,
+      await changeSwarm(api, (spec) => spec, {
+        [role === 'worker' ? 'rotateWorkerToken' : 'rotateManagerToken']: true,
       });
       if (!flags.quiet && flags.format === undefined) {
         stdout.write(`Successfully rotated ${role} join token.\n\n`);

@@ -4,6 +4,7 @@ import { defineCommand } from '../command.ts';
 import { CliError } from '../errors.ts';
 import { toggle } from '../flags/flag.ts';
 import { OBJECT_FORMAT, objectPrinter } from '../format/object.ts';
+import { changeSwarm } from './change.ts';
 import { fetchUnlockKey, unlockInstructions } from './unlock_instructions.ts';
 
 export const command = defineCommand({
@@ -18,14 +19,7 @@ export const command = defineCommand({
   args: { min: 0, max: 0 },
   async run({ api, stdout }, { flags }) {
     if (flags.rotate) {
-      const { Version, Spec } = await api.get<Swarm>('/swarm');
-      if (Spec.EncryptionConfig?.AutoLockManagers !== true) {
-        throw new CliError('cannot rotate because autolock is not turned on');
-      }
-      await api.post('/swarm/update', {
-        query: { version: Version.Index, rotateManagerUnlockKey: true },
-        body: Spec,
-      });
+      await changeSwarm(api, requireAutolock, { rotateManagerUnlockKey: true });
     }
     const key = await fetchUnlockKey(api);
     if (key === '') {
@@ -39,3 +33,10 @@ export const command = defineCommand({
     return 0;
   },
 });
+
+function requireAutolock(spec: Swarm['Spec']): Swarm['Spec'] {
+  if (spec.EncryptionConfig?.AutoLockManagers !== true) {
+    throw new CliError('cannot rotate because autolock is not turned on');
+  }
+  return spec;
+}

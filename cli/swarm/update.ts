@@ -1,9 +1,9 @@
 // skein swarm update: changes the settings of the whole swarm.
 import { doubtsAboutDnsKeys } from '../../shared/api/acme_keys.ts';
-import type { Swarm } from '../client/types.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../errors.ts';
 import { ACME_KEY_FLAGS, readAcmeKeys } from './acme_keys.ts';
+import { changeSwarm } from './change.ts';
 import { changeSpec, SPEC_FLAGS } from './flags.ts';
 import { FRONT_FLAGS, withFront } from './front.ts';
 import { HTTPS_FLAGS, withHttps } from './https.ts';
@@ -41,11 +41,9 @@ export const command = defineCommand({
       throw new UsageError('nothing to update: give at least one option');
     }
     const keys = await readAcmeKeys(flags, stdin);
-    const { Version, Spec } = await api.get<Swarm>('/swarm');
-    const spec = await withLogKeep(api, withPrivileges(withFront(Spec, flags, changed), flags), flags);
-    await api.post('/swarm/update', {
-      query: { version: Version.Index },
-      body: { ...(await changeSpec(await withHttps(spec, flags, changed), flags, changed)), ...keys },
+    const Spec = await changeSwarm(api, async (present) => {
+      const spec = await withLogKeep(api, withPrivileges(withFront(present, flags, changed), flags), flags);
+      return { ...(await changeSpec(await withHttps(spec, flags, changed), flags, changed)), ...keys };
     });
     for (const doubt of doubtsAboutDnsKeys(keys.AcmeKeys?.DNS ?? '')) {
       stderr.write(`WARNING: --acme-dns-keys-file: ${doubt}\n`);

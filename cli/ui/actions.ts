@@ -1,7 +1,8 @@
 // Makes the changes that the page's buttons ask for. Specs are read and written here, so that their secrets stay out of the browser.
 import type { Client } from '../client/client.ts';
 import { untilInSequence } from '../client/out_of_sequence.ts';
-import type { Service, ServiceSpec, SwarmNode } from '../client/types.ts';
+import type { Service, ServiceSpec } from '../client/types.ts';
+import { changeNode } from '../node/change.ts';
 import type { Action } from '../../shared/api/ui_messages.ts';
 import { checkedId, Refusal } from './refusal.ts';
 
@@ -24,16 +25,13 @@ export function readAction({ kind, id, replicas }: Readonly<Record<string, unkno
 }
 
 /** @returns the daemon's warnings */
-export function perform(api: Client, action: Action): Promise<readonly string[]> {
-  const change = action.kind === 'drain' || action.kind === 'activate' ? changeNode : changeService;
-  return action.kind === 'rollback' ? change(api, action) : untilInSequence(() => change(api, action));
-}
-
-async function changeNode(api: Client, { kind, id }: Action): Promise<readonly string[]> {
-  const { Spec, Version } = await api.get<SwarmNode>(`/nodes/${id}`);
-  const body = { ...Spec, Availability: kind === 'drain' ? 'drain' : 'active' };
-  await api.post(`/nodes/${id}/update`, { query: { version: Version.Index }, body });
-  return [];
+export async function perform(api: Client, action: Action): Promise<readonly string[]> {
+  const { kind, id } = action;
+  if (kind === 'drain' || kind === 'activate') {
+    await changeNode(api, id, (spec) => ({ ...spec, Availability: kind === 'drain' ? 'drain' : 'active' }));
+    return [];
+  }
+  return kind === 'rollback' ? changeService(api, action) : untilInSequence(() => changeService(api, action));
 }
 
 async function changeService(api: Client, action: Action): Promise<readonly string[]> {
