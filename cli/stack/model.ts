@@ -165,6 +165,21 @@ export function hasFeature({ Description }: SwarmNode, feature: string): boolean
   );
 }
 
+/**
+ * The name of a node whose release lacks the feature. A node that has only just joined has told no release yet,
+ * and the leader says that itself.
+ */
+export function earlierHost(
+  nodes: readonly SwarmNode[],
+  feature: string,
+  who: 'manager' | 'node',
+): string | undefined {
+  return nodes
+    .filter((node) => (who === 'node' || node.Spec.Role === 'manager') && !hasFeature(node, feature))
+    .map(({ Description }) => Description?.Hostname)
+    .find(Boolean);
+}
+
 /** Those of its containers, and those that the rules of its domains name. */
 export function dataNames(
   { Labels, TaskTemplate: { ContainerSpec } }: ServiceSpec,

@@ -9,7 +9,7 @@ import {
   type ClusterState,
   type DataKind,
   dataNames,
-  hasFeature,
+  earlierHost,
   isOneOff,
   STACK_LABEL,
   type WantedStack,
@@ -33,9 +33,8 @@ export function unlessOlder(error: unknown): undefined {
 
 /** The leader drives a rollout, and any manager may come to lead. */
 export function requireRollouts(nodes: readonly SwarmNode[]): void {
-  const earlier = nodes.find((node) => node.Spec.Role === 'manager' && !hasFeature(node, 'operations'));
-  if (earlier !== undefined) {
-    const name = earlier.Description?.Hostname ?? earlier.ID;
+  const name = earlierHost(nodes, 'operations', 'manager');
+  if (name !== undefined) {
     throw new CliError(
       `this command needs skein 1.2.0 on every manager: upgrade ${name} first, or use the command of 1.1.0`,
     );
@@ -86,12 +85,10 @@ export async function readCluster(api: Client, stack: string): Promise<ClusterSt
 
 /** An earlier release would publish a port of 127.0.0.1 to everybody, and leave shipped folders empty. */
 function requireRelease(nodes: readonly SwarmNode[]): void {
-  const earlier = nodes
-    .filter((node) => !hasFeature(node, 'stacks'))
-    .flatMap(({ Description }) => Description?.Hostname ?? []);
-  if (earlier.length > 0) {
+  const name = earlierHost(nodes, 'stacks', 'node');
+  if (name !== undefined) {
     throw new CliError(
-      `skein stack needs skein 1.1.0 on every node: upgrade ${earlier[0]} first, or use docker stack deploy`,
+      `skein stack needs skein 1.1.0 on every node: upgrade ${name} first, or use docker stack deploy`,
     );
   }
 }

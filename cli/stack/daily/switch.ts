@@ -6,7 +6,7 @@ import type { Service, ServiceSpec, SwarmNode } from '../../client/types.ts';
 import type { Context } from '../../context.ts';
 import { CliError } from '../../errors.ts';
 import { duration, toggle, type Values } from '../../flags/flag.ts';
-import { dependenciesOf, hasFeature, isJob, isStopped, SILENT, without } from '../model.ts';
+import { dependenciesOf, earlierHost, isJob, isStopped, SILENT, without } from '../model.ts';
 import { callEach, requireRollouts } from '../read_cluster.ts';
 import { followRollout, submitWatch } from '../rollout/follow.ts';
 import { awaitTaskEnds, awaitTurn } from '../waits.ts';
@@ -43,11 +43,8 @@ export async function beginSwitch(
 
 /** A manager of an earlier release would take the labels of these commands, and not act on them. */
 export function requireFeature(nodes: readonly SwarmNode[], command: string, who: 'manager' | 'node'): void {
-  const earlier = nodes.find(
-    (node) => (who === 'node' || node.Spec.Role === 'manager') && !hasFeature(node, 'stack-commands'),
-  );
-  if (earlier !== undefined) {
-    const name = earlier.Description?.Hostname ?? earlier.ID;
+  const name = earlierHost(nodes, 'stack-commands', who);
+  if (name !== undefined) {
     throw new CliError(`skein stack ${command} needs skein 1.2.0 on every ${who}: upgrade ${name} first`);
   }
 }

@@ -2,7 +2,7 @@
 import { composeKeysIn } from '../../../shared/api/compose_keys.ts';
 import type { ServiceSpec, SwarmNode } from '../../client/types.ts';
 import { rulesOf, ruleUpgradeProblem } from '../../service/spec/domain_rules.ts';
-import { hasFeature } from '../model.ts';
+import { earlierHost } from '../model.ts';
 
 export function featureProblems(
   specs: readonly ServiceSpec[],
@@ -14,14 +14,13 @@ export function featureProblems(
 }
 
 function keyProblems(specs: readonly ServiceSpec[], nodes: readonly SwarmNode[]): readonly string[] {
-  const earlier = nodes.find((node) => node.Description?.Hostname && !hasFeature(node, 'compose-keys'));
+  const earlier = earlierHost(nodes, 'compose-keys', 'node');
   if (earlier === undefined) {
     return [];
   }
   return specs.flatMap(({ Name, TaskTemplate }) =>
     composeKeysIn(TaskTemplate.ContainerSpec.Labels ?? {}).map(
-      ({ key }) =>
-        `${Name}: ${key} needs skein 1.2.0 on every node: upgrade ${earlier.Description?.Hostname} first`,
+      ({ key }) => `${Name}: ${key} needs skein 1.2.0 on every node: upgrade ${earlier} first`,
     ),
   );
 }
