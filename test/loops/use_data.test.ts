@@ -56,6 +56,15 @@ it('a former home has the present name of its node', async () => {
   expect(await scene.use(['data'])).toContain(`The copy on ${hostOf('n2')} is left there.`);
 });
 
+it('a home that has left the cluster is told apart from a node with its name', async () => {
+  await moved();
+  await scene.store.update((tx) => {
+    putCopy(tx, 'data', { ...recordOn('n2'), hostname: hostOf('n1') });
+    tx.remove('node', 'n2');
+  });
+  expect(await scene.use(['data'], 'n1', true)).toContain(`written only on the former ${hostOf('n1')} will`);
+});
+
 it('the node gets the order until it reports the mark, and the task takes no other files meanwhile', async () => {
   await begunOnFirst(['data']);
   const orders: MarkOrder[] = [];
