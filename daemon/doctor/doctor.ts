@@ -68,6 +68,8 @@ export class Doctor {
       findings.push({ ...cutOff, problem, command: 'skein swarm leave --force' });
     } else if (facts.isManagerBehind) {
       findings.push(behindFinding(name, node.status().nodeId));
+    } else if (connection?.state === 'disconnected' && connection.stranger !== undefined) {
+      findings.push({ ...cutOff, problem: strangerProblem(connection.stranger) });
     } else if (managerProblem !== undefined) {
       findings.push({ ...cutOff, problem: managerProblem });
     } else if (connection?.state === 'disconnected') {
@@ -75,4 +77,13 @@ export class Doctor {
     }
     return writeFindings({ scope: 'node', examinedNodes: 1, findings });
   }
+}
+
+/** Either of the two may be the one that has gone back, so the advice has a condition. */
+function strangerProblem(address: string): string {
+  return [
+    `The manager at ${address} has another root certificate, as after a return to a time before a rotation of the root.`,
+    'If `skein node ls` works there, run `skein swarm leave --force` here, and join again. The volumes stay.',
+    'If it works on no manager, bring the majority back.',
+  ].join(' ');
 }

@@ -94,11 +94,14 @@ it('node-cut-off is told by the doctor of a locked manager, until it is unlocked
   expect((await doctor.report(CONTEXT.signal)).Findings).toEqual([]);
 });
 
-it('the doctor of a removed manager advises to leave, and no new cluster', async () => {
+it.each([
+  ['was removed', { isRemoved: true }, /was removed from the cluster.*Run there: skein swarm leave --force/s],
+  ['has an earlier root', { stranger: 'h1:2377' }, /h1:2377 has another root.*skein swarm leave --force/s],
+])('the doctor of a manager that %s advises to leave, and no new cluster', async (_, known, advice) => {
   const node = {
     standing: () => ({
       identity: { role: 'manager' },
-      connection: { state: 'disconnected', isRemoved: true },
+      connection: { state: 'disconnected', ...known },
     }),
     status: () => ({ state: 'active' }),
     control: () => ({ getCluster: () => Promise.reject(noLeader()) }),
@@ -107,8 +110,7 @@ it('the doctor of a removed manager advises to leave, and no new cluster', async
     facts: async () => soundFacts(0),
   });
   const text = doctorText(await doctor.report(CONTEXT.signal));
-  expect(text).toContain('This node was removed from the cluster.');
-  expect(text).toContain('Run there: skein swarm leave --force');
+  expect(text).toMatch(advice);
   expect(text).not.toContain('--force-new-cluster');
 });
 

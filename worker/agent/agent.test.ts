@@ -149,6 +149,16 @@ describe('the agent', () => {
     await scene.agent.stop();
   });
 
+  it('remembers a manager with another root while it asks the others', async () => {
+    scene.managers.stranger = 'a:2377';
+    await scene.agent.start();
+    await scene.clock.advance(1_000);
+    scene.managers.stranger = '';
+    await scene.clock.advance(1_000);
+    expect(scene.agent.connection()).toMatchObject({ error: 'not the leader', stranger: 'a:2377' });
+    await scene.agent.stop();
+  });
+
   it('counts as without a leader from its start or the end of a session until assignments come', async () => {
     scene.managers.leader = 'a:2377';
     await scene.agent.start();

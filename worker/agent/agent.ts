@@ -103,10 +103,15 @@ const REMOVED_CODES: readonly string[] = ['certificate-revoked', 'node-removed']
 
 /**
  * `isRemoved` lasts until a session begins or the managers change. A removed manager also asks itself in turn, and knows
- * nothing of its removal.
+ * nothing of its removal. `stranger` lasts as long: the address of a manager that has another root certificate.
  */
 export type AgentConnection =
-  | { readonly state: 'disconnected'; readonly error: string; readonly isRemoved?: boolean }
+  | {
+      readonly state: 'disconnected';
+      readonly error: string;
+      readonly isRemoved?: boolean;
+      readonly stranger?: string;
+    }
   | { readonly state: 'connected'; readonly managerAddress: string; readonly sessionId: string };
 
 export class Agent implements Startable {
@@ -274,9 +279,7 @@ export class Agent implements Startable {
         }
         const pauseMs = pause.next();
         const { failures } = pause;
-        const wasRemoved = this.state.state === 'disconnected' && this.state.isRemoved;
-        const isRemoved = wasRemoved || (error instanceof SkeinError && REMOVED_CODES.includes(error.code));
-        this.state = { state: 'disconnected', error: errorMessage(error), ...(isRemoved && { isRemoved }) };
+        this.state = afterFailure(this.state, address, error);
         this.dependencies.log.info({ manager: address, error: errorMessage(error), failures }, 'no session');
         this.book.failed(address, error, this.dependencies.clock.monotonic());
         await this.dependencies.clock.sleep(pauseMs, signal).catch(() => undefined);
@@ -446,4 +449,15 @@ export class Agent implements Startable {
 
 function addressChanged(): SkeinError {
   return new SkeinError('unavailable', 'address-changed', 'an address has changed');
+}
+
+function afterFailure(before: AgentConnection, address: string, error: unknown): AgentConnection {
+  const code = error instanceof SkeinError ? error.code : '';
+  return {
+    ...(before.state === 'disconnected' && before),
+    state: 'disconnected',
+    error: errorMessage(error),
+    ...(REMOVED_CODES.includes(code) && { isRemoved: true }),
+    ...(code === 'certificate-untrusted' && { stranger: address }),
+  };
 }

@@ -13,6 +13,8 @@ export class FakeManagers {
   leader = '';
   /** Address of a manager which knows that the node was removed. */
   remover = '';
+  /** Address of a manager with another root certificate. */
+  stranger = '';
   /** Everything that happened, one line each. */
   readonly transcript: string[] = [];
   readonly received: AgentMessage[] = [];
@@ -47,6 +49,9 @@ export class FakeManagers {
   ): AsyncGenerator<DispatcherMessage, void, undefined> {
     if (address === this.remover) {
       throw new SkeinError('unauthenticated', 'certificate-revoked', 'the node was removed from the cluster');
+    }
+    if (address === this.stranger) {
+      throw new SkeinError('unauthenticated', 'certificate-untrusted', 'certificate refused');
     }
     if (address !== this.leader) {
       this.transcript.push(`${address} refuses`);
