@@ -15,6 +15,7 @@ import { systemClock as clock } from '../../shared/clock.ts';
 import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { condaTool } from '../../test/support/conda_tools.ts';
 import { Restic } from './restic.ts';
+import { STALL_MS } from './stall.ts';
 
 const PROGRAMS = ['/usr/bin/restic', condaTool('restic-18')].filter((path) => path && existsSync(path));
 const signal = new AbortController().signal;
@@ -23,7 +24,7 @@ const work = { signal, onProgress: () => undefined };
 describe.each(PROGRAMS)('%s', (program = '') => {
   let folder = '';
   let server: Server;
-  let mood: 'well' | 'append-only' | 'hung' | 'broken';
+  let mood: 'well' | 'append-only' | 'hung' | 'broken' | 'a lock vanishes';
   const open = (repository: string) =>
     new Restic(
       { clock },
@@ -43,6 +44,11 @@ describe.each(PROGRAMS)('%s', (program = '') => {
     if (method === 'POST' || method === 'DELETE') {
       await (method === 'POST' ? writeFile(file, body) : rm(file));
       return [200];
+    }
+    if (mood === 'a lock vanishes' && path.startsWith('/locks/')) {
+      // restic lists the locks, asks for the size of each, and then reads it.
+      mood = method === 'HEAD' ? 'well' : mood;
+      return [200, Buffer.from(JSON.stringify(['a'.repeat(64)]))];
     }
     if (path.endsWith('/')) {
       const all = await readdir(file, { recursive: true, withFileTypes: true });
@@ -129,6 +135,14 @@ describe.each(PROGRAMS)('%s', (program = '') => {
       message: expect.stringContaining('502'),
     });
   });
+
+  it('makes a pass although the lock of another restic vanishes', async () => {
+    mood = 'a lock vanishes';
+    const restic = served();
+    const source = { paths: [join(data(), 'kept')], parent: '', stallMs: STALL_MS };
+    const id = await restic.whenUnlocked(work, () => restic.backup(source, [], work));
+    expect(await restic.isWhole([id], signal)).toBe(true);
+  }, 120_000);
 
   it('ends a pass that makes no progress', async () => {
     mood = 'hung';

@@ -13,8 +13,8 @@ import type { BackupTarget } from '../../shared/model/volumes/backup.ts';
 import { resetOomScore } from '../kernel/process/low_memory.ts';
 import { type SpawnedProcess, type SpawnRequest, spawnProcess } from '../kernel/process/spawn.ts';
 import { findProgram } from '../runtime/host/host_facts.ts';
-import { backupFailed, programMissing } from './errors.ts';
-import { isHopeless, isRetry, reasonOf, resticFailure } from './restic_reason.ts';
+import { backupFailed, programMissing, repositoryLocked } from './errors.ts';
+import { isHopeless, isRetry, isVanishedLock, reasonOf, resticFailure, withLine } from './restic_reason.ts';
 import { effortOf, StallWatch } from './stall.ts';
 import { invocationOf, withoutSecrets } from './target.ts';
 
@@ -95,13 +95,16 @@ async function follow<T>({ clock, target }: ResticPlace, child: SpawnedProcess, 
   let said: readonly string[] = [];
   const heard = eachLine(stderr, (line) => {
     const harmless = withoutSecrets(target, line).slice(0, MAX_SAID.lineLength);
-    said = [...said, harmless].slice(-MAX_SAID.lines);
+    said = withLine(said, harmless).slice(-MAX_SAID.lines);
     const verdict = call.hear?.(harmless);
     if (verdict !== undefined) {
       over.abort(verdict);
     }
     if (isRetry(line)) {
       watch.noteRetry();
+    }
+    if (call.stallMs !== undefined && isVanishedLock(line)) {
+      over.abort(repositoryLocked(`restic: ${reasonOf(said)}`));
     }
     if (isHopeless(said)) {
       over.abort(resticFailure(said));

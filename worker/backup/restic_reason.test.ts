@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { damageIn, isHopeless, reasonOf, resticFailure } from './restic_reason.ts';
+import { damageIn, isHopeless, reasonOf, resticFailure, withLine } from './restic_reason.ts';
 
 const retry = (file: string, pause: string) =>
   `Stat(<${file}>) returned error, retrying after ${pause}: no such bucket`;
@@ -13,6 +13,19 @@ it('retries give their reason once, and only those that open the repository are 
     true,
     false,
   ]);
+});
+
+it('a stack trace does not hide its error', () => {
+  const printed = [
+    `Unknown blob ${'4412b9e6'.repeat(8)}`,
+    'github.com/restic/restic/internal/restorer.(*fileRestorer).forEachBlob',
+    '\tgithub.com/restic/restic/internal/restorer/filerestorer.go:96',
+    'runtime.main',
+    '\truntime/proc.go:250',
+    'runtime.goexit',
+    '\truntime/asm_amd64.s:1594',
+  ];
+  expect(reasonOf(printed.reduce(withLine, []))).toBe('Unknown blob 4412b9e6');
 });
 
 it('an error in JSON is told in words', () => {

@@ -15,6 +15,8 @@ const HOPELESS = /^(?:\w+\(<config\/|Remove\(<(?:snapshot|index)\/)/;
 /** As Go and ssh say it. */
 const UNREACHABLE = /\bdial tcp\b|ssh: (?:connect to host|Could not resolve)/;
 const KEPT_SNAPSHOT = /^unable to remove snapshot/;
+/** In Go's stack traces, each such line follows the name of its function. */
+const SOURCE_LINE = /^\t\S+\.(?:go|s):\d+/;
 
 /** What restic says of a repository that has lost something. The first match counts. */
 const DAMAGES = [
@@ -65,10 +67,20 @@ export function isRetry(line: string): boolean {
   return RETRY.test(line);
 }
 
+/** Another restic has ended, and removed its lock. restic 0.14 tries to read that file for most of a minute. */
+export function isVanishedLock(line: string): boolean {
+  return isRetry(line) && line.startsWith('Load(<lock/');
+}
+
 /** True if restic would only go on retrying, or has given up a removal. Its exit code may then be 0. */
 export function isHopeless(lines: readonly string[]): boolean {
   const retries = lines.filter((line) => isRetry(line) && HOPELESS.test(line));
   return retries.length >= MAX_RETRIES || lines.some((line) => KEPT_SNAPSHOT.test(line));
+}
+
+/** Adds a line to what restic has said. restic 0.14 prints a stack trace behind some errors, which would hide them. */
+export function withLine(said: readonly string[], line: string): readonly string[] {
+  return SOURCE_LINE.test(line) ? said.slice(0, -1) : [...said, line];
 }
 
 /** Its last different lines, in one. Empty if it has said nothing. */
