@@ -97,8 +97,8 @@ if [ "${1:-}" = --test ]; then
   deploy/postgres-image.sh || say "the image of PostgreSQL cannot be made: its test will be skipped"
   deploy/ready-postgres-image.sh || say "the image with a ready database cannot be made: the tests of mirrors will be skipped"
   command -v psql >/dev/null || ensure_packages postgresql-client || say "psql cannot be installed: the tests of mirrors will be skipped"
-  deploy/mariadb-image.sh || say "the image of MariaDB cannot be made: its test will be skipped"
   deploy/redis-image.sh || say "the image of Redis cannot be made: its test will be skipped"
+  deploy/soak-images.sh gitea postgres-debian12 || say "the images of Gitea cannot be made: the short soak will be skipped"
   deploy/firewall-root.sh || say "ufw and firewalld cannot be unpacked: their tests will be skipped"
   deploy/sshd.sh || say "sshd cannot be unpacked: the tests of grants by ssh will be skipped"
   for tool in docker-29:docker-cli=29 buildx:docker-buildx=0.34 compose-5:docker-compose=5 traefik-3:traefik=3 rclone-1:rclone=1 restic-18:restic=0.18 node-18:nodejs=18 node-26:nodejs=26; do

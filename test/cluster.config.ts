@@ -7,7 +7,7 @@ import { LABS } from './cluster/support/labs.ts';
 const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 
 /** These take minutes. They begin first, so that none runs alone at the end. */
-const SLOWEST = /\/(stack|two_nodes|operator|tutorial|alert_delivery|no_drop|force_members)\.test\.ts$/;
+const SLOWEST = /\/(stack|two_nodes|soak|tutorial|alert_delivery|no_drop|force_members)\.test\.ts$/;
 
 class SlowestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

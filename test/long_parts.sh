@@ -1,9 +1,8 @@
 # The parts of `test/run.sh long`. Each has an hour, and needs no other part. test/run.sh sources this file.
 # shellcheck shell=bash
 PART_SECONDS=3600
-LONG_PARTS=(units simulator raft networks load domains data recipes upgrades compat install release operator-{1..5} soak-{1..3}
+LONG_PARTS=(units simulator raft networks load domains data recipes upgrades compat install release soak-{1..3}
   kernels arm64 mirror-commands mirror-upgrade mirror-faults-{1..6})
-OPERATOR_SEEDS_OF_A_PART=4
 
 long_suite() { SKEIN_LONG_TESTS=1 suite "$part" $PART_SECONDS --config "$@"; }
 on_daemons() { long_suite test/cluster.config.ts "$@"; }
@@ -31,10 +30,6 @@ long_part() {
     compat) on_daemons test/compat/ ;;
     install) on_daemons test/install/{access,cluster_up,cluster_up_archive,debian,move_from_swarm,npm,tutorial}.test.ts ;;
     release) on_daemons test/install/{apt,release}.test.ts ;;
-    operator-*)
-      local last=$((number * OPERATOR_SEEDS_OF_A_PART))
-      SKEIN_SEEDS=$(seq -s , $((last - OPERATOR_SEEDS_OF_A_PART + 1)) $last) on_daemons test/cluster/operator.test.ts
-      ;;
     soak-*)
       gate "images of $part" deploy/soak-images.sh
       SKEIN_SEEDS=$number on_daemons test/cluster/soak.test.ts

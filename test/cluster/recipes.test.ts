@@ -48,7 +48,7 @@ const siteAt = (host: Host, domain = 'forge.test'): Site => ({ domain, address: 
 const PRODUCTION = siteAt('h1');
 const COPY = siteAt('h1', 'staging.test');
 
-describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1' && GITEA.isPrepared())('the recipes', () => {
+describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('the recipes', () => {
   const cluster = useCluster({ managers: 3 });
   const channel = createServer((_, response) => response.end());
   let folder: string;

@@ -1,5 +1,6 @@
 // Real applications live through overlapping steps and faults, and five judges watch from outside.
 // docs/design/soak.md has the method and the variables.
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -12,19 +13,24 @@ import { judgeTwin } from './soak/judges/twin.ts';
 import { judgeEntries } from './soak/judges/visitor.ts';
 import { noteLevels } from './soak/levels.ts';
 import { Pairs } from './soak/pairs.ts';
-import { drawRound, parseRounds, roundText, STEPS } from './soak/plan.ts';
+import { drawnScript, parseRounds, roundText, STEPS, typedScript } from './soak/plan.ts';
 import { Rounds } from './soak/round.ts';
 import { setScene } from './soak/scene.ts';
 import { World } from './soak/world.ts';
 import { projectRoot } from './support/lab.ts';
+import { hasSshd } from './support/sshd.ts';
 import { buildRelease, hasCommit, releaseFolder } from './upgrade/build.ts';
 
 const LAST_RELEASE = 'b123ec6b';
 const FOLDER = '/var/cache/skein-test/soak';
-const APPLICATIONS = [GITEA, MEDIAWIKI];
+/** The usual run's. They are typed, so that it tries the same in each run. */
+const SHORT_ROUNDS = `upgrade a node + change a login, back up + upgrade a node, upgrade a node + move,
+  deploy + rotate the root + prune + back up, kill the leader + rotate a secret + restore`;
 const MINUTE_MS = 60_000;
 
 const { SKEIN_LONG_TESTS, SKEIN_SEEDS = '1', SKEIN_SOAK_MINUTES = '30', SKEIN_SOAK_ROUNDS } = process.env;
+const isLong = SKEIN_LONG_TESTS === '1';
+const applications = isLong ? [GITEA, MEDIAWIKI] : [GITEA];
 const seeds = SKEIN_SEEDS.split(',').map(Number);
 const minutes = Number(SKEIN_SOAK_MINUTES);
 if (![...seeds, minutes].every((number) => Number.isInteger(number) && number > 0)) {
@@ -32,24 +38,24 @@ if (![...seeds, minutes].every((number) => Number.isInteger(number) && number > 
     'SKEIN_SEEDS takes whole numbers with commas between them, and SKEIN_SOAK_MINUTES takes one',
   );
 }
-const typedRounds = SKEIN_SOAK_ROUNDS === undefined ? undefined : parseRounds(SKEIN_SOAK_ROUNDS);
+const typedText = SKEIN_SOAK_ROUNDS ?? (isLong ? undefined : SHORT_ROUNDS);
+const typedRounds = typedText === undefined ? undefined : parseRounds(typedText);
 /** Only ends a run that hangs. The scene, the last round and the twin come on top of the minutes. */
 const timeout = (minutes + 60) * MINUTE_MS;
 
 async function playRounds(world: World, evidence: string): Promise<void> {
   const pairs = new Pairs(STEPS, join(FOLDER, 'pairs.txt'));
   const rounds = new Rounds(world);
-  const played: string[] = [];
   const endMs = Date.now() + minutes * MINUTE_MS;
   await world.noteHomes();
-  while (Date.now() < endMs && played.length !== typedRounds?.length) {
-    await noteLevels(join(evidence, 'levels.tsv'), played.length);
-    const steps = typedRounds?.[played.length] ?? drawRound(world, pairs);
-    played.push(roundText(steps));
-    world.transcript.note(`== round ${played.length}: ${roundText(steps)}`);
-    const [first, second] = steps;
-    if ((await rounds.play(steps)) && first !== undefined && second !== undefined) {
-      pairs.noteMet([first, second]);
+  for (let played = 0; Date.now() < endMs && played !== typedRounds?.length; played += 1) {
+    await noteLevels(join(evidence, 'levels.tsv'), played);
+    world.transcript.note(`== round ${played + 1}`);
+    const typed = typedRounds?.[played];
+    for (const pair of await rounds.play(
+      typed === undefined ? drawnScript(world, pairs) : typedScript(typed),
+    )) {
+      pairs.noteMet(pair);
     }
   }
   world.transcript.note(`== the end. ${pairs}`);
@@ -75,17 +81,20 @@ async function live(world: World, evidence: string): Promise<void> {
   await judgeTwin(world);
 }
 
-describe.runIf(SKEIN_LONG_TESTS === '1' && hasCommit(LAST_RELEASE))('the soak', { timeout }, () => {
+const missingArchives = applications
+  .flatMap(({ images }) => [...images(12), ...(isLong ? images(13) : [])])
+  .filter(({ archive }) => !existsSync(archive))
+  .map(({ archive }) => archive);
+const canRun = hasCommit(LAST_RELEASE) && (isLong || (missingArchives.length === 0 && hasSshd));
+
+describe.runIf(canRun)('the soak', { timeout }, () => {
   test.for(seeds)('finds no fault with seed %i', async (seed, { onTestFinished }) => {
-    expect(
-      APPLICATIONS.filter((one) => !one.isPrepared()),
-      'run deploy/soak-images.sh first',
-    ).toEqual([]);
+    expect(missingArchives, 'run deploy/soak-images.sh first').toEqual([]);
     await buildRelease(LAST_RELEASE);
-    const evidence = join(FOLDER, `seed-${seed}`);
+    const evidence = join(FOLDER, isLong ? `seed-${seed}` : 'short');
     await rm(evidence, { recursive: true, force: true });
     await mkdir(evidence, { recursive: true });
-    const world = new World(seed, APPLICATIONS, await mkdtemp('/var/tmp/skt-soak-'), evidence);
+    const world = new World(seed, applications, await mkdtemp('/var/tmp/skt-soak-'), evidence);
     onTestFinished(async () => {
       world.channel.close();
       world.terminal.ci.close();

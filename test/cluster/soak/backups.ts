@@ -7,6 +7,7 @@ import { CLOCK_ERROR_MS } from './machines.ts';
 import type { Terminal } from './terminal.ts';
 
 const PASSWORD = 'only-for-this-test';
+export const BACKUP_MINUTES = 10;
 const CHECK_MS = 300_000;
 
 /** A leader whose clock was wrong has dated its backup ahead. */

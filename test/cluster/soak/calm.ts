@@ -1,24 +1,26 @@
 // After each round, the operator reads the doctor and types its advice, until every site answers and nothing is critical.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FindingJson } from '../../../shared/api/findings.ts';
-import { followAdvice, hasMend, identityOf } from './judges/advice.ts';
+import { followAbsent, followAdvice, hasMend, identityOf } from './judges/advice.ts';
 import { criticalOf, disagreement, look, type Sight } from './judges/truth.ts';
 import type { World } from './world.ts';
 
 const REST_MS = 3000;
 /** A person does not act on what ends by itself within this time. */
 const PATIENCE_MS = 30_000;
+/** While a site is down, a warning may only be its echo. */
+const ECHO_MS = 120_000;
 /** The doctor may take a start for no outage during five minutes. */
 const UNTOLD_MS = 390_000;
 /** The doctor has said all that it knows. */
 const TOLD_MS = 150_000;
 const MAX_ADVICE = 12;
 
-/** Answers the last sight. If skein's advice leads nowhere, a judge complains, and the operator tries stronger means. */
-export async function calmDown(world: World): Promise<Sight> {
+/** If skein's advice leads nowhere, a judge complains, and the operator tries stronger means. */
+export async function calmDown(world: World): Promise<void> {
   const sight = await followDoctor(world);
   if (isCalm(sight)) {
-    return sight;
+    return;
   }
   const problems = sight.findings.map(
     ({ Severity, Problem, Command }) => `${Severity}: ${Problem} [${Command}]`,
@@ -37,11 +39,9 @@ export async function calmDown(world: World): Promise<Sight> {
     await world.members.joinAgain(host);
     await world.members.tidy();
   }
-  const last = await followDoctor(world);
-  if (!isCalm(last)) {
+  if (!isCalm(await followDoctor(world))) {
     throw new Error('the cluster does not calm down');
   }
-  return last;
 }
 
 function isCalm(sight: Sight): boolean {
@@ -52,25 +52,41 @@ function limitOf(sight: Sight): number {
   return criticalOf(sight).length > 0 ? TOLD_MS : UNTOLD_MS;
 }
 
+function patienceOf({ Kind, Severity }: FindingJson, sight: Sight): number {
+  const mayBeEcho = Severity !== 'critical' && Kind !== 'deploy-failed' && sight.down.length > 0;
+  return mayBeEcho ? ECHO_MS : PATIENCE_MS;
+}
+
 async function followDoctor(world: World): Promise<Sight> {
   const firstSeenMs = new Map<string, number>();
   const followed = new Set<string>();
+  /** Their advice has failed beside another critical finding. It gets one more try when that has been mended. */
+  const putOff = new Set<string>();
   const keyOf = (finding: FindingJson) => `${identityOf(finding)} ${finding.Command}`;
   for (let progressMs = Date.now(); ; await delay(REST_MS)) {
     const sight = await look(world);
+    if (await followAbsent(world, sight)) {
+      progressMs = Date.now();
+      continue;
+    }
     // The doctor of 1.2.0 has the faults that this release mends.
     const fresh = sight.findings.filter((one) => world.machines.isUpgraded && !followed.has(keyOf(one)));
     for (const key of fresh.map(keyOf).filter((one) => !firstSeenMs.has(one))) {
       firstSeenMs.set(key, Date.now());
     }
-    const isOld = (finding: FindingJson) => Date.now() - (firstSeenMs.get(keyOf(finding)) ?? 0) > PATIENCE_MS;
+    const isOld = (finding: FindingJson) =>
+      Date.now() - (firstSeenMs.get(keyOf(finding)) ?? 0) > patienceOf(finding, sight);
     // What only shows a warning's cause is typed at once, so that it holds up no round.
-    const next = fresh.find((finding) =>
-      hasMend(finding) ? isOld(finding) : isCalm(sight) || isOld(finding),
+    const isBlocked = (finding: FindingJson) =>
+      putOff.has(keyOf(finding)) &&
+      criticalOf(sight).some((one) => !putOff.has(keyOf(one)) && Date.now() - progressMs < ECHO_MS);
+    const next = fresh.find(
+      (finding) => !isBlocked(finding) && (isOld(finding) || (!hasMend(finding) && isCalm(sight))),
     );
     if (next !== undefined && followed.size < MAX_ADVICE) {
-      followed.add(keyOf(next));
-      await followAdvice(world, next);
+      const mayFail = !putOff.has(keyOf(next)) && criticalOf(sight).some((one) => one !== next);
+      const hasWorked = await followAdvice(world, next, mayFail);
+      (hasWorked || !mayFail ? followed : putOff).add(keyOf(next));
       progressMs = Date.now();
     } else if ((isCalm(sight) && !fresh.some(hasMend)) || Date.now() - progressMs > limitOf(sight)) {
       return sight;

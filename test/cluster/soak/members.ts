@@ -70,8 +70,13 @@ export class Members {
     });
   }
 
-  /** Undoes what steps have left: drains, demotions, and the entries of hosts that have joined again. */
+  /** Undoes what steps have left: drains, demotions, hosts in no cluster, and the entries of hosts that have joined again. */
   async tidy(): Promise<void> {
+    for (const host of HOSTS) {
+      if ((await this.idOf(host)) === '') {
+        await this.joinAgain(host);
+      }
+    }
     await this.absent();
     const ids = await Promise.all(HOSTS.map((host) => this.idOf(host)));
     for (const { ID, Spec } of await this.nodes()) {

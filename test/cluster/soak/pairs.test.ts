@@ -15,7 +15,7 @@ it('a later run draws the pairs that have not met, and none that cannot meet', (
   }
   new Pairs(steps, join(folder, 'pairs')).noteMet([reboot, deploy]);
   const later = new Pairs(steps, join(folder, 'pairs'));
-  expect(later.rarest().map(roundText)).toEqual(['deploy + reboot all']);
-  expect(later.rarest(reboot).map(roundText)).toEqual(['deploy + reboot a host']);
+  expect(later.rarest(steps).map(roundText)).toEqual(['deploy + reboot all']);
+  expect(later.rarest(steps, reboot).map(roundText)).toEqual(['deploy + reboot a host']);
   expect(String(later)).toBe('1 of 2 pairs have met');
 });

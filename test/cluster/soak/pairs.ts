@@ -26,11 +26,13 @@ export class Pairs {
     this.file = file;
   }
 
-  /** The pairs that have met least often. With a step: only its pairs. */
-  rarest(step?: Step): readonly Pair[] {
+  /** The pairs of these steps that have met least often. With one more step: only its pairs. */
+  rarest(steps: readonly Step[], step?: Step): readonly Pair[] {
     const counts = this.counts();
     const countOf = (pair: Pair) => counts.get(nameOf(pair)) ?? 0;
-    const pairs = this.possible.filter((pair) => step === undefined || pair.includes(step));
+    const pairs = this.possible.filter(
+      (pair) => pair.every((one) => steps.includes(one)) && (step === undefined || pair.includes(step)),
+    );
     const least = Math.min(...pairs.map(countOf));
     return pairs.filter((pair) => countOf(pair) === least);
   }

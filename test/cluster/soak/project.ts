@@ -77,7 +77,7 @@ export class Project {
     const settings = Object.entries({ ...this.variables, ...variables }).map((pair) => pair.join('='));
     const named = files.map((file) => `-c ${file}`).join(' ');
     const scope = service === undefined ? '--prune' : `--service ${service}`;
-    const command = `skein stack deploy ${named} -q -y ${scope} --timeout 8m ${flags} ${stack}`;
+    const command = `skein stack deploy ${named} -q -y ${scope} --timeout 3m ${flags} ${stack}`;
     return `cd ${this.folder} && ${settings.join(' ')} ${command}`;
   }
 }

@@ -1,27 +1,19 @@
-// One round: one step, or two that overlap. Then the cluster calms down, and the judges speak.
-import { setTimeout as delay } from 'node:timers/promises';
-import { errorMessage } from '../../../shared/errors.ts';
+// One round: one step, or several that overlap. Then the cluster calms down, and the judges speak.
 import type { ServiceJson } from '../support/engine.ts';
-import type { Host } from '../support/lab.ts';
 import { calmDown } from './calm.ts';
 import { CHECK_STACK } from './judges/restore.ts';
-import { judgeRepeats, judgeRepository, judgeSilence, type Sight } from './judges/truth.ts';
+import { judgeRepeats, judgeRepository, judgeSchedule, judgeSilence } from './judges/truth.ts';
 import { judgeEntries, judgeRequests } from './judges/visitor.ts';
 import { HOSTS } from './machines.ts';
+import { Overlap, type Script, type Turn, take } from './overlap.ts';
+import type { Pair } from './pairs.ts';
+import { roundText } from './plan.ts';
 import { addGrantLine } from './scene.ts';
 import { SECOND_STACK } from './steps/stack_steps.ts';
-import type { Step, Targets } from './steps/step.ts';
 import type { World } from './world.ts';
 
-/** The second step begins within this time, and most steps take longer. */
-const STAGGER_MS = 5000;
 /** An alert needs a minute, and may come late. So it can belong to the round before. */
 const ALERT_LAG_MS = 120_000;
-
-interface Turn {
-  readonly step: Step;
-  readonly targets: Targets;
-}
 
 export class Rounds {
   private readonly world: World;
@@ -32,28 +24,33 @@ export class Rounds {
     this.world = world;
   }
 
-  /** Answers whether two steps have run at the same time. */
-  async play(steps: readonly Step[]): Promise<boolean> {
+  /** Answers which steps have run at the same time. */
+  async play(script: Script): Promise<readonly Pair[]> {
     const { world } = this;
     const beganMs = Date.now();
     const wasUpgraded = world.machines.isUpgraded;
-    const turns = await this.chooseTargets(steps);
+    const overlap = new Overlap(world, await world.members.leader());
     world.reader.failures.length = 0;
-    const { failed, haveMet } = await this.overlap(turns);
-    for (const turn of failed) {
-      await this.takeAgain(turn, turns.length === 1);
+    await overlap.play(script);
+    const steps = overlap.begun;
+    world.transcript.note(`== that was ${roundText(steps)}`);
+    if (steps.some(({ name }) => name === 'damage the repository')) {
+      await this.settle();
+      await judgeRepository(world);
+    }
+    for (const turn of overlap.failed) {
+      await this.takeAgain(turn, steps.length === 1);
     }
     const isGentle = steps.every(({ kind }) => kind === 'gentle');
     if (steps.some(({ kind }) => kind === 'fault')) {
       await this.finishUpgrade();
     }
     await this.tidy();
-    const sight = await calmDown(world);
-    await this.mendDeploys(sight);
+    await calmDown(world);
     await judgeEntries(world, 'new');
     judgeRepeats(world);
-    if (steps.some(({ name }) => name === 'damage the repository') && wasUpgraded) {
-      await judgeRepository(world, sight);
+    if (wasUpgraded) {
+      await judgeSchedule(world);
     }
     if (isGentle) {
       judgeRequests(world);
@@ -63,70 +60,7 @@ export class Rounds {
     }
     world.hasLostData = false;
     await world.noteHomes();
-    return haveMet;
-  }
-
-  private async chooseTargets(steps: readonly Step[]): Promise<Turn[]> {
-    const { world } = this;
-    const leader = await world.members.leader();
-    const old = HOSTS.filter((host) => !world.machines.hasThisBuild(host));
-    const free = new Set(
-      HOSTS.filter((host) => host !== leader || steps.every(({ takes }) => takes !== 'the leader')),
-    );
-    const usual = world.pick(world.writers);
-    return steps.map((step) => {
-      const preferred = [...free].filter((host) => step.name === 'upgrade a node' && old.includes(host));
-      const host =
-        step.takes === 'the leader' ? leader : world.pick(preferred.length > 0 ? preferred : [...free]);
-      free.delete(host);
-      const writer = world.pick([usual, ...world.writers]);
-      return { step, targets: { host, writer, visitor: world.pick([writer, writer, world.reader]) } };
-    });
-  }
-
-  private async overlap(turns: readonly Turn[]): Promise<{ failed: Turn[]; haveMet: boolean }> {
-    const failed: Turn[] = [];
-    const running: Promise<void>[] = [];
-    let active = 0;
-    let haveMet = false;
-    for (const turn of turns) {
-      if (running.length > 0) {
-        await Promise.race([delay(this.world.draw(STAGGER_MS)), ...running]);
-      }
-      active += 1;
-      haveMet ||= active > 1;
-      const done = this.take(turn).then((error) => {
-        active -= 1;
-        if (error !== undefined) {
-          failed.push(turn);
-        }
-      });
-      running.push(done);
-    }
-    await Promise.all(running);
-    return { failed, haveMet };
-  }
-
-  /** Answers why the step has failed. */
-  private async take({ step, targets }: Turn): Promise<string | undefined> {
-    const { machines, transcript } = this.world;
-    const taken: readonly Host[] =
-      step.takes === undefined || step.takes === 'all hosts' ? [] : [targets.host];
-    transcript.note(`step: ${[step.name, ...taken].join(', ')}`);
-    for (const host of taken) {
-      machines.troubled.add(host);
-    }
-    try {
-      await step.take(this.world, targets);
-      return undefined;
-    } catch (error) {
-      transcript.note(`"${step.name}" has failed: ${errorMessage(error)}`);
-      return errorMessage(error);
-    } finally {
-      for (const host of taken) {
-        machines.troubled.delete(host);
-      }
-    }
+    return overlap.met;
   }
 
   /** People type a command again when something else got in its way. Then it must work. */
@@ -135,21 +69,25 @@ export class Rounds {
     if (wasAlone) {
       world.transcript.complain('operator', `"${turn.step.name}" has failed alone. The transcript says why`);
     }
-    await this.finishUpgrade();
-    await this.tidy();
-    await this.resume(turn.targets);
-    await calmDown(world);
-    const error = await this.take(turn);
+    await this.settle();
+    const error = await take(world, turn);
     if (error !== undefined) {
       world.transcript.complain('operator', `"${turn.step.name}" has failed again: ${error}`);
-      await this.resume(turn.targets);
+      await this.resume();
     }
   }
 
+  private async settle(): Promise<void> {
+    await this.finishUpgrade();
+    await this.tidy();
+    await this.resume();
+    await calmDown(this.world);
+  }
+
   /** A step that broke off may have left its stack stopped, scaled to 0 or removed. A person has asked for that. */
-  private async resume({ writer, visitor }: Targets): Promise<void> {
-    const { terminal } = this.world;
-    for (const { project } of new Set([writer, visitor])) {
+  private async resume(): Promise<void> {
+    const { terminal, visitors } = this.world;
+    for (const { project } of visitors) {
       const services = (await terminal.read<ServiceJson[]>('/services')).filter(({ Spec }) =>
         Spec.Name.startsWith(`${project.stack}_`),
       );
@@ -164,14 +102,6 @@ export class Rounds {
       )) {
         await terminal.attempt(`skein service scale -d ${Spec.Name}=1`);
       }
-    }
-  }
-
-  /** "Mend it and deploy again": the folders have sound files. */
-  private async mendDeploys({ findings }: Sight): Promise<void> {
-    const failed = findings.filter(({ Kind }) => Kind === 'deploy-failed').map(({ Subject }) => Subject.Name);
-    for (const { project } of this.world.visitors.filter((one) => failed.includes(one.project.stack))) {
-      await project.deploy();
     }
   }
 
@@ -195,6 +125,11 @@ export class Rounds {
     }
     for (const stack of [SECOND_STACK, CHECK_STACK].filter((one) => stdout.split('\n').includes(one))) {
       await terminal.type(`skein stack rm -y ${stack}`);
+    }
+    for (const [volume, host] of await this.world.homes()) {
+      if (volume.startsWith(`${CHECK_STACK}_`)) {
+        await terminal.attempt(`skein volume rm ${volume}`, { host });
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 // Sets the scene up on three managers: the images, the grant, the stacks, the backups and the channel for alerts.
 import { init, importWebImage, join } from '../support/cluster.ts';
 import { eventually } from '../support/eventually.ts';
+import { BACKUP_MINUTES } from './backups.ts';
 import { HOSTS } from './machines.ts';
 import { LOGIN } from './visitors.ts';
 import type { World } from './world.ts';
@@ -46,7 +47,8 @@ export async function setScene(world: World, build: string): Promise<void> {
   await channel.open(transcript);
   await terminal.type('skein alert add hook --webhook -', { input: channel.url });
   await terminal.type(
-    `skein backup set --keys-file ${backups.keysFile} --schedule '*/10 * * * *' --keep 3 ${backups.repository}`,
+    `skein backup set --keys-file ${backups.keysFile} --schedule '*/${BACKUP_MINUTES} * * * *' --keep 3 ${backups.repository}`,
   );
-  await terminal.type('skein backup now');
+  // A backup of 1.2.0 fails now and then, when the lock of another restic vanishes.
+  await terminal.type('skein backup now || skein backup now');
 }

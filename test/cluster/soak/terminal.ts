@@ -16,6 +16,7 @@ export interface Typing {
   /** Through ssh and the grant. */
   readonly isCi?: boolean;
   readonly input?: string;
+  readonly onStderr?: (text: string) => void;
 }
 
 export class Terminal {
@@ -66,18 +67,26 @@ export class Terminal {
   }
 
   /** For the judges, whose questions would crowd the transcript. */
-  quietly(line: string, { host = this.anyHost(), isCi = false, input = '' }: Typing = {}) {
+  quietly(line: string, { host = this.anyHost(), isCi = false, input = '', onStderr }: Typing = {}) {
     const env = {
       HOME: this.ci.home,
       PATH: `${join(this.machines.buildOf(host), 'bin')}:${this.ci.env.PATH}`,
       SKEIN_HOST: isCi ? sshAddressOf(host) : `unix://${socketOf(host)}`,
     };
-    return run('sh', ['-c', line], { env, input, mayFail: true, timeoutMs: COMMAND_MS });
+    return run('sh', ['-c', line], { env, input, onStderr, mayFail: true, timeoutMs: COMMAND_MS });
   }
 
   /** Reads from the API of any manager, and waits out an election. */
   async read<T>(path: string, method = 'GET'): Promise<T> {
-    const ask = async () => (await new Engine(this.anyHost()).call(method, path)) as T;
+    const ask = async () => {
+      try {
+        return (await new Engine(this.anyHost()).call(method, path)) as T;
+      } catch (error) {
+        // The absent hosts may be back, and this one gone.
+        this.absent = [];
+        throw error;
+      }
+    };
     return await eventually(`an answer to ${method} ${path}`, 60_000, ask);
   }
 

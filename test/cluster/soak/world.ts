@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { type Random, randomInt, seededRandom } from '../../../shared/random.ts';
 import { shellWord } from '../../../shared/text.ts';
+import type { ServiceJson } from '../support/engine.ts';
 import { type Host, projectRoot } from '../support/lab.ts';
 import type { Application } from './applications/application.ts';
 import { Backups } from './backups.ts';
@@ -12,6 +13,9 @@ import { Project } from './project.ts';
 import { Terminal } from './terminal.ts';
 import { Transcript } from './transcript.ts';
 import { Reader, type Visitor, Writer } from './visitors.ts';
+
+/** The database's other key in the compose file. */
+export const RENAMED = 'store';
 
 export class World {
   /** For disks, projects and the repository. It is removed after the run. */
@@ -66,6 +70,17 @@ export class World {
       'skein volume ls --cluster',
     );
     return new Map(copies.filter(({ State }) => State === 'home').map(({ Name, Node }) => [Name, Node]));
+  }
+
+  /** As it runs now. A rollback or a restored state may have brought its earlier name back. */
+  async databaseOf({ project, application }: Writer): Promise<ServiceJson> {
+    const names = [RENAMED, application.services.database].map((key) => `${project.stack}_${key}`);
+    const services = await this.terminal.read<ServiceJson[]>('/services');
+    const found = services.find(({ Spec }) => names.includes(Spec.Name));
+    if (found === undefined) {
+      throw new Error(`${project.stack} has no database`);
+    }
+    return found;
   }
 
   /** The visitors' judge has just found all entries. */

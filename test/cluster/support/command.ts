@@ -15,6 +15,7 @@ export interface CommandOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Instead of throwing at an exit code other than 0. */
   readonly mayFail?: boolean;
+  readonly onStderr?: ((text: string) => void) | undefined;
 }
 
 /** For programs that ask npm's registry. test/run.sh keeps the machine's extra certificates from all others. */
@@ -51,6 +52,7 @@ export function run(
     });
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
       stderr += chunk;
+      options.onStderr?.(chunk);
     });
     // A program that ends without reading its input breaks the pipe: its exit code tells the story.
     child.stdin.on('error', () => undefined);

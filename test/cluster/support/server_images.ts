@@ -17,7 +17,7 @@ const OFFICIAL_CHANGES: Readonly<Record<ServerName, readonly string[]>> = {
   redis: [`VOLUME ${DATA_FOLDERS.redis}`, `WORKDIR ${DATA_FOLDERS.redis}`],
 };
 
-/** The archive that deploy/postgres-image.sh, deploy/mariadb-image.sh or deploy/redis-image.sh makes. */
+/** The archive that deploy/postgres-image.sh or deploy/redis-image.sh makes. */
 export function rootOf(server: ServerName): string {
   return `/var/cache/skein-test/${server}.tar`;
 }

@@ -9,6 +9,7 @@ export interface Site {
 
 export interface Image {
   readonly name: string;
+  readonly archive: string;
   /** The arguments of `skein import`, with the name. */
   readonly importArguments: readonly string[];
 }
@@ -24,8 +25,6 @@ export interface Application {
   readonly upgradesInPlace: boolean;
   /** With Debian 12's programs, or Debian 13's. */
   images(debian: 12 | 13): readonly Image[];
-  /** True if the machine has all files of the images. */
-  isPrepared(): boolean;
   /** One cheap request that needs the database. It never throws. */
   answers(site: Site): Promise<boolean>;
   /** What a person does once on an empty installation. It may be repeated after a failure. */

@@ -6,7 +6,7 @@ import { type CommandOptions, type CommandResult, run } from '../../support/comm
 import { projectRoot } from '../../support/lab.ts';
 import type { Application, Site } from './application.ts';
 import { fileOf, inTurns, type Kind, nameOf, textOf } from './entries.ts';
-import { hasImages, imageOf } from './images.ts';
+import { imageOf } from './images.ts';
 import { type Answer, bodyOf, cookiesOf, postForm, request } from './request.ts';
 
 const PROGRAMS = ['gitea', 'postgres'] as const;
@@ -166,7 +166,6 @@ export const GITEA: Application = {
   volumes: ['data', 'database'],
   upgradesInPlace: false,
   images: (debian) => PROGRAMS.map((program) => imageOf(program, debian)),
-  isPrepared: () => hasImages(PROGRAMS),
 
   answers: (site) =>
     request(site, { path: '/api/v1/repos/search?limit=1' }).then(

@@ -1,5 +1,4 @@
 // The images of the applications: the archives of deploy/soak-images.sh, with the settings of the official images.
-import { existsSync } from 'node:fs';
 import { changeFlags } from '../../support/server_images.ts';
 import type { Image } from './application.ts';
 
@@ -30,14 +29,6 @@ function archiveOf(program: Program, debian: 12 | 13): string {
 
 export function imageOf(program: Program, debian: 12 | 13): Image {
   const name = program === 'gitea' ? 'gitea:1.25' : `${program}:debian${debian}`;
-  return {
-    name,
-    importArguments: [...FLAGS[program], ...flagsOf(...COMMON), archiveOf(program, debian), name],
-  };
-}
-
-export function hasImages(programs: readonly Program[]): boolean {
-  return programs.every(
-    (program) => existsSync(archiveOf(program, 12)) && existsSync(archiveOf(program, 13)),
-  );
+  const archive = archiveOf(program, debian);
+  return { name, archive, importArguments: [...FLAGS[program], ...flagsOf(...COMMON), archive, name] };
 }

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { projectRoot } from '../../support/lab.ts';
 import type { Application, Site } from './application.ts';
 import { fileOf, inTurns, type Kind, nameOf, textOf } from './entries.ts';
-import { hasImages, imageOf } from './images.ts';
+import { imageOf } from './images.ts';
 import { type Answer, bodyOf, cookiesOf, postForm, request } from './request.ts';
 
 const PROGRAMS = ['mediawiki', 'mariadb', 'redis'] as const;
@@ -156,7 +156,6 @@ export const MEDIAWIKI: Application = {
   volumes: ['images', 'database', 'sessions'],
   upgradesInPlace: true,
   images: (debian) => PROGRAMS.map((program) => imageOf(program, debian)),
-  isPrepared: () => hasImages(PROGRAMS),
 
   answers: (site) =>
     pagesByTitle(site, ['Main Page'], {}).then(

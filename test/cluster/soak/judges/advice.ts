@@ -6,12 +6,14 @@ import type { Host } from '../../support/lab.ts';
 import { realTimeOf } from '../backups.ts';
 import { HOSTS } from '../machines.ts';
 import type { World } from '../world.ts';
-import { look } from './truth.ts';
+import { look, type Sight } from './truth.ts';
 
 const END_MS = 180_000;
 /** These only show something, so they need not end the finding. */
 const SHOWS =
   /^skein (?:doctor|info|version|swarm join-token|(?:\w+ )?(?:ls|ps|logs|status|runs|history|inspect|df))\b/;
+/** What a failed deploy advises in words. The folders have sound files. */
+const DEPLOY_AGAIN = 'deploy again';
 /** These choose other data. */
 const GIVES_UP = /^skein volume (restore|use|release)\b/;
 
@@ -28,39 +30,80 @@ function linesOf({ Command, Otherwise = [] }: FindingJson): string[] {
   return [Command, ...Otherwise].filter(canType);
 }
 
-function mendOf(finding: FindingJson): string | undefined {
-  return linesOf(finding).find((line) => !partsOf(line).every((part) => SHOWS.test(part)));
+function mendsOf(finding: FindingJson): string[] {
+  if (finding.Kind === 'deploy-failed') {
+    return [DEPLOY_AGAIN];
+  }
+  return linesOf(finding).filter((line) => !partsOf(line).every((part) => SHOWS.test(part)));
 }
 
 export function hasMend(finding: FindingJson): boolean {
-  return mendOf(finding) !== undefined;
+  return mendsOf(finding).length > 0;
 }
 
 export function identityOf({ Kind, Title }: FindingJson): string {
   return `${Kind}: ${Title}`;
 }
 
-/** Runs the finding's commands up to the first that changes something. */
-export async function followAdvice(world: World, finding: FindingJson): Promise<void> {
+/**
+ * Runs the finding's commands up to the first that changes something. Answers whether that has worked.
+ * @param mayFail true if another fault may stand in the way
+ */
+export async function followAdvice(world: World, finding: FindingJson, mayFail: boolean): Promise<boolean> {
   const { transcript } = world;
-  const mend = mendOf(finding);
+  const [mend, other] = mendsOf(finding);
   transcript.note(`the doctor says: ${finding.Severity}, ${finding.Title}\n${finding.Problem}`);
   try {
-    const named = HOSTS.find((one) => one === finding.Node && mend === finding.Command);
-    const host = named ?? world.terminal.anyHost();
-    for (const part of (mend === undefined ? linesOf(finding) : [mend]).flatMap(partsOf)) {
-      await typeAdvised(world, part, host);
-    }
+    await typeLines(world, finding, mend === undefined ? linesOf(finding) : [mend]).catch(async (error) => {
+      // The backup may be as lost as the data.
+      if (other === undefined || !mend?.includes('volume restore') || (await world.backups.damage()) === '') {
+        throw error;
+      }
+      await typeLines(world, finding, [other]);
+    });
     if (mend !== undefined) {
       await eventually(`\`${mend}\` ends the finding`, END_MS, async () =>
         (await look(world)).findings.every(
-          (one) => identityOf(one) !== identityOf(finding) || mendOf(one) !== mend,
+          (one) => identityOf(one) !== identityOf(finding) || mendsOf(one)[0] !== mend,
         ),
       );
     }
+    return true;
   } catch (error) {
-    transcript.complain('advice', `for "${finding.Title}": ${errorMessage(error)}`);
+    if (!mayFail) {
+      transcript.complain('advice', `for "${finding.Title}": ${errorMessage(error)}`);
+    }
+    return false;
   }
+}
+
+/** The cluster's doctor sends a person to each absent host. Answers whether one of them has advised to join again. */
+export async function followAbsent(
+  { members, terminal, transcript }: World,
+  { absent }: Sight,
+): Promise<boolean> {
+  for (const host of absent) {
+    const { stdout } = await terminal.quietly('skein doctor', { host });
+    if (stdout.includes('Examined this node only') && stdout.includes('skein swarm leave --force')) {
+      transcript.note(`the doctor on ${host} says: ${stdout}`);
+      await members.joinAgain(host);
+      await members.tidy();
+      return true;
+    }
+  }
+  return false;
+}
+
+async function typeLines(world: World, finding: FindingJson, lines: readonly string[]): Promise<void> {
+  const named = HOSTS.find((one) => one === finding.Node && lines[0] === finding.Command);
+  const host = named ?? world.terminal.anyHost();
+  for (const part of lines.flatMap(partsOf)) {
+    await (part === DEPLOY_AGAIN ? deployAgain(world, finding.Subject.Name) : typeAdvised(world, part, host));
+  }
+}
+
+async function deployAgain({ visitors }: World, stack: string): Promise<void> {
+  await visitors.find(({ project }) => project.stack === stack)?.project.deploy();
 }
 
 async function typeAdvised(world: World, line: string, host: Host): Promise<void> {

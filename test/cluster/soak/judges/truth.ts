@@ -3,6 +3,7 @@ import type { FindingJson, FindingList } from '../../../../shared/api/findings.t
 import { errorMessage } from '../../../../shared/errors.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { Host } from '../../support/lab.ts';
+import { BACKUP_MINUTES } from '../backups.ts';
 import type { Visitor } from '../visitors.ts';
 import type { World } from '../world.ts';
 
@@ -54,7 +55,9 @@ export async function judgeLongOutage(world: World): Promise<void> {
     return;
   }
   await eventually('the doctor and the channel tell of the outage', AGREE_MS, async () => {
-    const wrong = disagreement(world, await look(world));
+    // Without a majority there is no report on the cluster, but there is an alert.
+    const hasMajority = (await world.terminal.quietly('skein node ls')).code === 0;
+    const wrong = hasMajority ? disagreement(world, await look(world)) : '';
     if (wrong !== '') {
       throw new Error(wrong);
     }
@@ -62,18 +65,28 @@ export async function judgeLongOutage(world: World): Promise<void> {
   });
 }
 
-/** The doctor has no critical finding, and has had its chance to look at the repository. */
-export async function judgeRepository({ backups, transcript }: World, sight: Sight): Promise<void> {
-  if (sight.findings.some(({ Check }) => Check === 'backups')) {
+/** Another step may have ended the backup that would have seen the damage. So skein gets one more. */
+export async function judgeRepository(world: World): Promise<void> {
+  const { backups, terminal, transcript } = world;
+  if ((await backups.damage()) === '') {
     return;
   }
+  await terminal.attempt('skein backup now');
   // A scheduled backup may remove old files while restic looks.
-  await eventually('restic finds no damage', 0, async () => {
-    const damage = await backups.damage();
+  await eventually('the doctor tells of the damage', 0, async () => {
+    const isTold = (await look(world)).findings.some(({ Check }) => Check === 'backups');
+    const damage = isTold ? '' : await backups.damage();
     return damage === '' || Promise.reject(new Error(damage));
-  }).catch((error) =>
-    transcript.complain('truth', `the doctor says nothing of this: ${errorMessage(error)}`),
-  );
+  }).catch((error) => transcript.complain('truth', errorMessage(error)));
+}
+
+/** What was ordered to recur goes on, by this machine's clock. */
+export async function judgeSchedule({ backups, transcript }: World): Promise<void> {
+  await eventually('the next backup is near', AGREE_MS, async () => {
+    const { NextAt = 0 } = (await backups.status()).Cluster ?? {};
+    const isNear = Math.abs(NextAt - Date.now()) <= (BACKUP_MINUTES + 1) * 60_000;
+    return isNear || Promise.reject(new Error(`skein plans it for ${new Date(NextAt).toISOString()}`));
+  }).catch((error) => transcript.complain('truth', errorMessage(error)));
 }
 
 /** @param sinceMs no fault has happened since, and no site was down for a minute */

@@ -31,14 +31,18 @@ async function move(world: World, { writer }: Targets): Promise<void> {
   await world.terminal.type(`skein volume move -q ${volume} ${target}`);
 }
 
-async function restore({ backups, terminal }: World, { writer }: Targets): Promise<void> {
+async function restore(world: World, { writer }: Targets): Promise<void> {
+  const { backups, terminal } = world;
   const { stack } = writer.project;
   const backup = await backups.lastGood();
   await terminal.type(`skein stack stop --stack ${stack}`);
   try {
     await terminal.type(`skein volume restore --backup ${backup.id} ${writer.volumes.join(' ')}`);
-  } finally {
+  } catch (error) {
     // A restore that has failed may have restored a part.
+    world.hasLostData = true;
+    throw error;
+  } finally {
     writer.ledger.giveUp(backup.beganMs, Date.now());
   }
   await terminal.type(`skein stack start --stack ${stack}`);

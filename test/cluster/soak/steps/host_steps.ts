@@ -1,7 +1,8 @@
 // What happens to hosts. Each step gives its host back with power, a disk, a right clock and a place in the cluster.
-import { rename, rm } from 'node:fs/promises';
+import { readdir, rename, rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Host, lab, stateOf } from '../../support/lab.ts';
+import { judgeStarts } from '../judges/order.ts';
 import { judgeLongOutage } from '../judges/truth.ts';
 import { CLOCK_ERROR_MS, HOSTS } from '../machines.ts';
 import type { World } from '../world.ts';
@@ -9,6 +10,8 @@ import type { Step, Targets } from './step.ts';
 
 /** Longer than a node may be silent before it is down. */
 const TROUBLE_MS = 30_000;
+/** A power cut of all hosts lasts at least so long. */
+const OFF_MS = 2000;
 /** An alert begins after a minute. The rest is for the election and the doctor's rounds on a busy machine. */
 const LONG_OUTAGE_MS = 150_000;
 
@@ -52,8 +55,12 @@ async function upgrade({ machines, members }: World, { host }: Targets): Promise
 
 async function drain({ members, terminal }: World, host: Host, flags: string): Promise<void> {
   const id = await members.idOf(host);
-  await terminal.type(`skein node drain -q --deadline 5m ${flags} ${id}`);
+  const { code, stderr } = await terminal.attempt(`skein node drain -q --deadline 3m ${flags} ${id}`);
   await terminal.type(`skein node drain --cancel ${id}`);
+  // Without --move-data, the command fails if data holds a task back.
+  if (code !== 0 && (flags !== '' || !stderr.includes('cannot run without the data there'))) {
+    throw new Error(`the drain has failed: ${stderr}`);
+  }
 }
 
 async function whileOff({ machines, transcript }: World, host: Host, work: () => Promise<unknown>) {
@@ -79,7 +86,9 @@ function longOutage(world: World, { host }: Targets): Promise<void> {
 }
 
 async function rebootAll(world: World): Promise<void> {
-  await Promise.all(HOSTS.map((host) => outage(world, host, 2000 + world.draw(TROUBLE_MS))));
+  const cutMs = Date.now() + OFF_MS;
+  await Promise.all(HOSTS.map((host) => outage(world, host, OFF_MS + world.draw(TROUBLE_MS))));
+  await judgeStarts(world, cutMs);
 }
 
 async function cutOff(_world: World, { host }: Targets): Promise<void> {
@@ -100,6 +109,9 @@ async function bootWithoutDisk(world: World, { host }: Targets): Promise<void> {
   await whileOff(world, host, () => rename(volumes, `${volumes}.away`));
   await delay(TROUBLE_MS);
   await whileOff(world, host, async () => {
+    // Another step may have brought data to the folder, which the disk now hides.
+    const hidden = await readdir(volumes, { recursive: true }).catch(() => []);
+    world.hasLostData ||= hidden.some((path) => path.includes('/_data/'));
     await rm(volumes, { recursive: true, force: true });
     await rename(`${volumes}.away`, volumes);
   });

@@ -1,20 +1,21 @@
 // What CI and the operator do to stacks. None of it may lose an entry, whether skein obeys or refuses.
 import { expect } from 'vitest';
-import type { ServiceJson } from '../../support/engine.ts';
 import { eventually } from '../../support/eventually.ts';
+import { judgePushes } from '../judges/order.ts';
 import { HOSTS } from '../machines.ts';
 import type { Writer } from '../visitors.ts';
-import type { World } from '../world.ts';
+import { RENAMED, type World } from '../world.ts';
 import type { Step, Targets } from './step.ts';
 
-/** The database's other key in the compose file. */
-const RENAMED = 'store';
 /** The stack under which the operator deploys a second server by mistake. */
 export const SECOND_STACK = 'renamed';
 const WAIT_MS = 120_000;
+/** As Docker's, the command waits for as long as the tasks fail. A person would end it. */
+const SCALE = 'timeout 120 skein service scale';
 
 export const STACK_STEPS: readonly Step[] = [
   { name: 'deploy', kind: 'gentle', take: deploy },
+  { name: 'push four times', kind: 'gentle', take: (world) => judgePushes(world, world.reader.project) },
   { name: 'deploy with a constraint', kind: 'sound', take: deployWithConstraint },
   { name: 'roll back', kind: 'gentle', take: rollBack },
   { name: 'rename the database', kind: 'gentle', take: renameDatabase },
@@ -51,14 +52,6 @@ function databaseKey({ project, application }: Writer): string {
   return RENAMED in project.read().services ? RENAMED : application.services.database;
 }
 
-/** As it runs now. A rollback or a restored state may have brought its earlier name back. */
-async function databaseService({ terminal }: World, { project, application }: Writer): Promise<string> {
-  const names = [RENAMED, application.services.database].map((key) => `${project.stack}_${key}`);
-  const services = await terminal.read<ServiceJson[]>('/services');
-  const found = services.find(({ Spec }) => names.includes(Spec.Name));
-  return found?.Spec.Name ?? expect.fail(`${project.stack} has no database`);
-}
-
 async function renameDatabase(_world: World, { writer }: Targets): Promise<void> {
   const { database } = writer.application.services;
   const from = databaseKey(writer);
@@ -82,13 +75,17 @@ async function renameStack({ terminal }: World, { writer }: Targets): Promise<vo
     key,
     { name: `${project.stack}_${key}`, external: true },
   ]);
-  await project.deploy({
+  const { code, stdout, stderr } = await project.attemptDeploy({
     isCi: false,
     stack: SECOND_STACK,
     service: databaseKey(writer),
     flags: '-d',
     override: { volumes: Object.fromEntries(volumes) },
   });
+  if (code !== 0) {
+    expect(stdout + stderr).toContain('second server');
+    return;
+  }
   try {
     await eventually('the second server waits', WAIT_MS, async () =>
       (await terminal.quietly(`skein stack ps --no-trunc ${SECOND_STACK}`)).stdout.includes('second server'),
@@ -99,22 +96,22 @@ async function renameStack({ terminal }: World, { writer }: Targets): Promise<vo
 }
 
 async function scaleDatabase(world: World, { writer }: Targets): Promise<void> {
-  const name = await databaseService(world, writer);
+  const name = (await world.databaseOf(writer)).Spec.Name;
   const { code } = await world.terminal.attempt(`skein service scale -d ${name}=2`);
   await world.terminal.type(`skein service scale -d ${name}=1`);
   expect(code, 'the exit code for a second server').not.toBe(0);
 }
 
 async function scaleSite({ terminal }: World): Promise<void> {
-  await terminal.type('skein service scale front_web=4', { isCi: true });
-  await terminal.type('skein service scale front_web=2', { isCi: true });
+  await terminal.type(`${SCALE} front_web=4`, { isCi: true });
+  await terminal.type(`${SCALE} front_web=2`, { isCi: true });
 }
 
 async function scaleToZero(world: World, { writer }: Targets): Promise<void> {
-  const name = await databaseService(world, writer);
-  await world.terminal.type(`skein service scale ${name}=0`);
+  const name = (await world.databaseOf(writer)).Spec.Name;
+  await world.terminal.type(`${SCALE} ${name}=0`);
   await prune(world);
-  await world.terminal.type(`skein service scale ${name}=1`);
+  await world.terminal.type(`${SCALE} ${name}=1`);
 }
 
 async function removeStack(world: World, { writer: { project } }: Targets): Promise<void> {

@@ -24,9 +24,13 @@ export interface Step {
   take(world: World, targets: Targets): Promise<unknown>;
 }
 
+/** Together they would destroy the data and its only backup. */
+const FATAL = ['damage the repository', 'restore the cluster'];
+
 /** Two steps cannot both have the power switch of one host. */
 export function canMeet(a: Step, b: Step): boolean {
   const both = [a.takes, b.takes];
   const isExclusive = both.includes('all hosts') || both.every((takes) => takes === 'the leader');
-  return a !== b && (both.includes(undefined) || !isExclusive);
+  const isFatal = FATAL.includes(a.name) && FATAL.includes(b.name);
+  return a !== b && !isFatal && (both.includes(undefined) || !isExclusive);
 }
