@@ -451,13 +451,13 @@ function addressChanged(): SkeinError {
   return new SkeinError('unavailable', 'address-changed', 'an address has changed');
 }
 
-function afterFailure(before: AgentConnection, address: string, error: unknown): AgentConnection {
+function afterFailure(before: AgentConnection, address: string | undefined, error: unknown): AgentConnection {
   const code = error instanceof SkeinError ? error.code : '';
   return {
     ...(before.state === 'disconnected' && before),
     state: 'disconnected',
     error: errorMessage(error),
     ...(REMOVED_CODES.includes(code) && { isRemoved: true }),
-    ...(code === 'certificate-untrusted' && { stranger: address }),
+    ...(code === 'certificate-untrusted' && address !== undefined && { stranger: address }),
   };
 }
