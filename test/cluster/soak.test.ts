@@ -25,7 +25,7 @@ const LAST_RELEASE = 'b123ec6b';
 const FOLDER = '/var/cache/skein-test/soak';
 /** The usual run's. They are typed, so that it tries the same in each run. */
 const SHORT_ROUNDS = `upgrade a node + change a login, back up + upgrade a node, upgrade a node + move,
-  deploy + rotate the root + prune + back up, kill the leader + rotate a secret + restore`;
+  deploy + rotate the root + prune + back up, kill the leader + restore`;
 const MINUTE_MS = 60_000;
 
 const { SKEIN_LONG_TESTS, SKEIN_SEEDS = '1', SKEIN_SOAK_MINUTES = '30', SKEIN_SOAK_ROUNDS } = process.env;

@@ -96,6 +96,22 @@ describe.runIf(process.env['SKEIN_LONG_TESTS'] === '1')('a stack under CI', { ti
     expect(await folder.skein('stack ls')).not.toContain('gone');
   });
 
+  test('a deploy starts all of a stack that was stopped while it built', async ({ folder }) => {
+    const build = { context: '.', args: ['PAUSE'] };
+    folder.write({
+      ...compose({ db: BOX, web: { ...BOX, image: undefined, build, depends_on: ['db'] } }),
+      Dockerfile: 'FROM web:1\nARG PAUSE=0\nRUN sleep $PAUSE\n',
+    });
+    await folder.skein('stack deploy halted');
+    const slow = folder.attempt('stack deploy --timeout 90s halted', { env: { PAUSE: '13' } });
+    await eventually('the slow build', WAIT_MS, async () =>
+      (await folder.skein('ps --format {{.Names}}')).includes('build-'),
+    );
+    await folder.skein('stack stop halted');
+    expect(await slow).toMatchObject({ code: 0 });
+    expect(await folder.skein('stack services --format {{.Replicas}} halted')).toBe('1/1\n1/1\n');
+  });
+
   test("a preview leaves no volume, and deletes no host's folder and no external volume", async ({
     folder,
   }) => {

@@ -10,7 +10,15 @@ import { duration, text, toggle, type Values } from '../../flags/flag.ts';
 import { widthOf } from '../../format/cells.ts';
 import { awaitSecondCopies } from '../../image/second_copies.ts';
 import { readTyped } from '../../typed_line.ts';
-import { type ClusterState, dependenciesOf, isJob, type Labels, SILENT, type WantedStack } from '../model.ts';
+import {
+  type ClusterState,
+  dependenciesOf,
+  isJob,
+  isStopped,
+  type Labels,
+  SILENT,
+  type WantedStack,
+} from '../model.ts';
 import { type Age, originWarnings } from '../origin.ts';
 import { dataPlaces } from '../plan/data.ts';
 import { hasDomains } from '../plan/domains.ts';
@@ -118,6 +126,9 @@ async function takeTurns(
       print(progress.stdout, ['Dry run: nothing was changed.']);
       return 0;
     }
+    if (await wasStoppedSince(context, own)) {
+      continue;
+    }
     const { rollbackTo, cause, origin = {}, commits = [] } = goal;
     if (changesNothing(plan) && last !== undefined && isGood(last)) {
       // The stack remembers the commit before the next command has its turn. It keeps a later one with the same specs.
@@ -165,6 +176,12 @@ async function checkNotRemoved({ api }: Context, { stack, services }: ClusterSta
       `stack ${stack} was removed while this deploy built its images, so nothing was deployed. To create the stack again, repeat the command`,
     );
   }
+}
+
+/** `stack stop` waits for no build and no question. The plan would start only the services that it changes. */
+async function wasStoppedSince({ api }: Context, { stack, services }: ClusterState): Promise<boolean> {
+  const running = new Set(services.filter(({ Spec }) => !isStopped(Spec)).map(({ ID }) => ID));
+  return (await stackServices(api, stack)).some(({ ID, Spec }) => running.has(ID) && isStopped(Spec));
 }
 
 function withOriginWarning(
