@@ -12,13 +12,16 @@ import { putChannel } from './records.ts';
 
 const SILENCE = new Error('no other manager answers');
 const REMOVAL = certificateRefused('certificate-revoked', 'this node was removed');
+const OTHER_ROOT = certificateRefused('certificate-untrusted', 'another root');
 
 it.each([
-  { reached: [], answer: SILENCE, ends: [] },
-  { reached: ['phone'], answer: SILENCE, ends: [['phone']] },
-  { reached: ['phone'], answer: REMOVAL, ends: [] },
-])('a manager that reaches $reached and hears $answer.message reports the ends $ends', async (row) => {
-  const { reached, answer, ends } = row;
+  { reached: [], answers: [SILENCE, SILENCE], ends: [] },
+  { reached: ['phone'], answers: [SILENCE, SILENCE], ends: [['phone']] },
+  { reached: ['phone'], answers: [REMOVAL, SILENCE], ends: [] },
+  { reached: ['phone'], answers: [OTHER_ROOT, SILENCE], ends: [['phone']] },
+  { reached: ['phone'], answers: [OTHER_ROOT, OTHER_ROOT], ends: [] },
+])('a manager that reaches $reached and hears $answers reports the ends $ends', async (row) => {
+  const { reached, answers, ends } = row;
   const clock = new VirtualClock();
   const store = memoryStore({ clock });
   await store.update((tx) => {
@@ -27,7 +30,12 @@ it.each([
       putChannel(tx, { ...spec, delivered: 0, error: '', failingSince: 0 });
     }
   });
-  const members = [{ raftId: 2, nodeId: 'm2', address: 'b:2377', learner: false }];
+  const members = [1, 2, 3].map((raftId) => ({
+    raftId,
+    nodeId: `m${raftId}`,
+    address: `h${raftId}:2377`,
+    learner: false,
+  }));
   const alone = { raftId: 1, leaderId: 0, members } as Partial<RaftStatus> as RaftStatus;
   const listeners: ((status: RaftStatus) => void)[] = [];
   const reported: Outage[] = [];
@@ -47,7 +55,7 @@ it.each([
         throw channelFailed('there is no route to the host');
       }
     },
-    probe: () => Promise.reject(answer),
+    probe: (_address, nodeId) => Promise.reject(answers[nodeId === 'm2' ? 0 : 1]),
     leader: { endOutage: async (outage) => void reported.push(outage) },
     memory: { read: async () => undefined, write: async () => undefined },
   });

@@ -133,21 +133,21 @@ export class OutageWatch implements Startable {
   }
 
   /**
-   * A manager that has a leader means that only this one is cut off. The leader tells of that. A manager that was removed
-   * stays silent too, because the cluster goes on without it.
+   * A manager that has a leader means that only this one is cut off. The leader tells of that. A manager stays silent too
+   * if it was removed, or if the majority has another root certificate. The cluster then goes on without it.
    */
   private async hasTurn(lastedMs: number): Promise<boolean> {
     const { clock, raft, probe } = this.dependencies;
     const { raftId, members } = raft.status();
     const limit = { clock, limitMs: PROBE_MS, signal: this.ending.signal };
     const others = members.filter((member) => member.raftId !== raftId);
-    let isRemoved = false;
+    const refusals: string[] = [];
     const answers = await Promise.all(
       others.map((member) =>
         withTimeLimit(limit, (signal) => probe(member.address, member.nodeId, signal)).then(
           (state) => ({ ...state, isBefore: member.raftId < raftId }),
           (error: unknown) => {
-            isRemoved ||= error instanceof SkeinError && error.code === 'certificate-revoked';
+            refusals.push(error instanceof SkeinError ? error.code : '');
             return undefined;
           },
         ),
@@ -157,8 +157,10 @@ export class OutageWatch implements Startable {
       .filter((_, at) => answers[at] === undefined)
       .map(({ nodeId }) => this.nameOf(nodeId));
     const before = answers.filter((answer) => answer?.isBefore).length;
+    const strangers = refusals.filter((code) => code === 'certificate-untrusted').length;
+    const isLeftBehind = refusals.includes('certificate-revoked') || strangers > members.length / 2;
     return (
-      !isRemoved &&
+      !isLeftBehind &&
       lastedMs >= LASTING_MS + before * TURN_MS &&
       !answers.some((answer) => answer?.hasQuorum || answer?.hasToldOutage)
     );
