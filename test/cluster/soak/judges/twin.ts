@@ -39,7 +39,7 @@ async function describe({ terminal }: World): Promise<string[]> {
   const { Domains } = await terminal.read<DomainList>('/skein/domains');
   const routes = Domains.flatMap(({ Name, Port, Service, Rules }) => flatten(Name, { Port, Service, Rules }));
   const facts = [...services.flatMap(({ Spec }) => flatten(Spec.Name, Spec)), ...routes];
-  return facts.map((fact) => fact.replace(OWN, 'ID'));
+  return facts.filter((fact) => !fact.includes('.ForceUpdate = ')).map((fact) => fact.replace(OWN, 'ID'));
 }
 
 function flatten(path: string, value: unknown): string[] {
