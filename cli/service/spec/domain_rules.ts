@@ -5,6 +5,7 @@ import type { Client } from '../../client/client.ts';
 import type { ServiceSpec, SwarmNode } from '../../client/types.ts';
 import { CliError, UsageError } from '../../errors.ts';
 import { list, listOf, text, toggle, type Values } from '../../flags/flag.ts';
+import { earlierHost } from '../../stack/model.ts';
 import { getPath, type Json, setPath } from './scalars.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -120,16 +121,8 @@ function flagValues(flags: RuleFlags, changed: (name: keyof RuleFlags) => boolea
 
 /** A manager before 1.2.0 would store the labels and ignore them. */
 export function ruleUpgradeProblem(nodes: readonly SwarmNode[]): string | undefined {
-  const earlier = nodes.find(
-    ({ Spec, Description }) =>
-      Spec.Role === 'manager' &&
-      Description?.Hostname &&
-      !Description.Engine?.Plugins?.some(({ Type, Name }) => Type === 'Feature' && Name === 'domain-rules'),
-  );
-  return (
-    earlier &&
-    `a rule of a domain needs skein 1.2.0 on every manager: upgrade ${earlier.Description?.Hostname} first`
-  );
+  const earlier = earlierHost(nodes, 'domain-rules', 'manager');
+  return earlier && `a rule of a domain needs skein 1.2.0 on every manager: upgrade ${earlier} first`;
 }
 
 /** @throws CliError if the spec has a new rule that the cluster would not enforce */
