@@ -1,4 +1,5 @@
 // The webhook that gets the cluster's alerts, and remembers which are open.
+import type { AlertJson } from '../../../shared/api/alerts.ts';
 import { webServer } from '../../support/alert_servers.ts';
 import { machineAddress } from '../support/lab.ts';
 import type { Transcript } from './transcript.ts';
@@ -7,7 +8,7 @@ interface Message {
   readonly Event: 'begin' | 'worse' | 'reminder' | 'end' | 'test';
   readonly Serial: number;
   readonly Text: string;
-  readonly Alert: { readonly Number: number; readonly Title: string; readonly Severity: string };
+  readonly Alert: AlertJson;
 }
 
 export interface Told {
@@ -15,6 +16,8 @@ export interface Told {
   readonly number: number;
   readonly title: string;
   readonly severity: string;
+  /** Its subject, and each domain that it names. A site that is down and one that answers with errors are one fault. */
+  readonly topics: readonly string[];
   readonly atMs: number;
 }
 
@@ -49,7 +52,8 @@ export class Channel {
     if (!this.seen.has(identity)) {
       this.seen.add(identity);
       const { Number: number, Title: title, Severity: severity } = Alert;
-      this.told.push({ event: Event, number, title, severity, atMs: Date.now() });
+      const topics = [JSON.stringify(Alert.Subject), ...(Text.match(/[\w-]+\.soak\.test/g) ?? [])];
+      this.told.push({ event: Event, number, title, severity, topics, atMs: Date.now() });
       transcript.note(`  (alert ${number}, ${Event}, ${severity}: ${title})`);
     }
   }

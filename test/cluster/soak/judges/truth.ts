@@ -4,6 +4,7 @@ import { errorMessage } from '../../../../shared/errors.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { Host } from '../../support/lab.ts';
 import { BACKUP_MINUTES } from '../backups.ts';
+import type { Told } from '../channel.ts';
 import type { Visitor } from '../visitors.ts';
 import type { World } from '../world.ts';
 
@@ -106,13 +107,13 @@ export function judgeRepeats({ channel, transcript }: World): void {
 
 /** All is well. An alert that has come back may wait for hours, so only a first one must end now. */
 export async function judgeAllClears({ channel, terminal, transcript }: World): Promise<void> {
-  const isFirst = (title: string) =>
-    channel.told.filter((told) => told.event === 'begin' && told.title === title).length === 1;
+  const isFirst = ({ number, topics }: Told) =>
+    !channel.told.some((told) => told.number < number && told.topics.some((one) => topics.includes(one)));
   await eventually('each alert gets its all-clear', 7 * 60_000, async () => {
     const { Findings } = await terminal.read<FindingList>('/skein/findings');
     const open = channel
       .openAlerts()
-      .filter(({ title }) => isFirst(title) && !Findings.some(({ Title }) => Title === title));
+      .filter((alert) => isFirst(alert) && !Findings.some(({ Title }) => Title === alert.title));
     return open.length === 0 || Promise.reject(new Error(open.map(({ title }) => title).join(', ')));
   }).catch((error) => transcript.complain('truth', errorMessage(error)));
 }
