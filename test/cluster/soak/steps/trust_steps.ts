@@ -7,15 +7,13 @@ import type { World } from '../world.ts';
 import type { Step, Targets } from './step.ts';
 
 const WAIT_MS = 30_000;
+/** As Docker's, the command waits for each node, also for one that has left. A person would end it. */
+const ROTATE = 'timeout 120 skein swarm ca --rotate -q';
 
 export const TRUST_STEPS: readonly Step[] = [
   { name: 'rotate a secret', kind: 'gentle', take: rotateSecret },
   { name: 'change a login', kind: 'gentle', take: changeLogin },
-  {
-    name: 'rotate the root',
-    kind: 'gentle',
-    take: ({ terminal }) => terminal.type('skein swarm ca --rotate -q'),
-  },
+  { name: 'rotate the root', kind: 'gentle', take: ({ terminal }) => terminal.type(ROTATE) },
   { name: 'remove a grant', kind: 'gentle', take: removeGrant },
 ];
 
