@@ -52,7 +52,7 @@ export class Channel {
     if (!this.seen.has(identity)) {
       this.seen.add(identity);
       const { Number: number, Title: title, Severity: severity } = Alert;
-      const topics = [JSON.stringify(Alert.Subject), ...(Text.match(/[\w-]+\.soak\.test/g) ?? [])];
+      const topics = [JSON.stringify(Alert.Subject), ...(Text.match(/[\w.-]+\.test\b/g) ?? [])];
       this.told.push({ event: Event, number, title, severity, topics, atMs: Date.now() });
       transcript.note(`  (alert ${number}, ${Event}, ${severity}: ${title})`);
     }
