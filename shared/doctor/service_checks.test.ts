@@ -243,6 +243,21 @@ test('a site that waits for a broken dependency is down', () => {
   });
 });
 
+test.for([
+  ['is scaled to 0', { mode: { kind: 'replicated', replicas: 0 } }, 'skein service scale db=1'],
+  [
+    'is stopped',
+    { labels: { [STOPPED_LABEL]: 'true', [STACK_LABEL]: 'shop' } },
+    'skein stack start --stack shop db',
+  ],
+] as const)('a site that waits for a dependency which %s is down at once', ([state, spec, command]) => {
+  const waiter = web({ ...PUBLISHED, labels: { [DEPENDS_ON_LABEL]: 'db' } });
+  const db = service({ id: 'db', spec: serviceSpec({ name: 'db', ...spec }) });
+  expect(found([waiter, db], [awaitsOther])).toMatchObject([
+    { problem: `port 8080 is down. web waits for db, which ${state}.`, command },
+  ]);
+});
+
 test('a closed port is one finding about the site', () => {
   const closed = {
     Severity: 'critical',

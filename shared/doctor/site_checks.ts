@@ -9,6 +9,7 @@ import { dependenciesOf } from '../model/dependency.ts';
 import { isJob } from '../model/job.ts';
 import { isUp, type Node } from '../model/node.ts';
 import type { Service } from '../model/service.ts';
+import { startCommand } from '../model/start_command.ts';
 import { type ContainerTask, isServing, type TaskState } from '../model/task.ts';
 import { shellWord } from '../text.ts';
 import type { SiteAnswers } from './facts.ts';
@@ -72,7 +73,7 @@ export function checkSites({ judged, domains, nodes, now }: SiteScene): readonly
       findings.push(...(cause === undefined ? [] : down(name, blocked, [], cause)));
       continue;
     }
-    const awaited = faultAmongDependencies(service, byName);
+    const awaited = causeAmongDependencies(service, byName);
     if (!isStarting(one, awaited !== undefined, now)) {
       findings.push(...down(name, own, ports, causeInService(one, awaited)));
     }
@@ -167,10 +168,16 @@ export function portsOf({ endpoint, spec }: Service): readonly string[] {
   return [...new Set(names)];
 }
 
-export function shouldServe({ spec, schedule }: Service): boolean {
-  const endsOnPurpose = isJob(spec.mode) || isOneOff(spec) || schedule !== undefined;
-  const isScaledAway = spec.mode.kind === 'replicated' && spec.mode.replicas === 0;
-  return !endsOnPurpose && !isScaledAway && !isStoppedByUser(spec);
+export function shouldServe(service: Service): boolean {
+  return !endsOnPurpose(service) && !isScaledAway(service) && !isStoppedByUser(service.spec);
+}
+
+function endsOnPurpose({ spec, schedule }: Service): boolean {
+  return isJob(spec.mode) || isOneOff(spec) || schedule !== undefined;
+}
+
+function isScaledAway({ spec: { mode } }: Service): boolean {
+  return mode.kind === 'replicated' && mode.replicas === 0;
 }
 
 /** For a site, an end with 0 is as bad as any other. */
@@ -186,7 +193,7 @@ function serves(replica: Replica, upNodes: ReadonlySet<string>, now: number): bo
   return replica.current.some((task) => isServing(task) && upNodes.has(task.nodeId) && isProven(task));
 }
 
-/** @param awaitsInVain a service that it depends on has a fault */
+/** @param awaitsInVain a service that it depends on does not come by itself */
 function isStarting({ service, replicas }: JudgedService, awaitsInVain: boolean, now: number): boolean {
   const tasks = replicas.flatMap(({ current, past }) => [...current, ...past]);
   if (replicas.every(({ current }) => current.length === 0)) {
@@ -210,25 +217,39 @@ function isStarting({ service, replicas }: JudgedService, awaitsInVain: boolean,
   );
 }
 
-/** The first fault of a service that it waits for, also through others. */
-function faultAmongDependencies(
+/** The first service that it would wait for in vain, also through others. */
+function causeAmongDependencies(
   service: Service,
   byName: ReadonlyMap<string, JudgedService>,
-): Finding | undefined {
+): Cause | undefined {
   const reached = new Set([service]);
   for (const { spec } of reached) {
     for (const { names } of dependenciesOf(spec) ?? []) {
       const other = names.map((name) => byName.get(name)).find((one) => one !== undefined);
-      const fault = other?.findings.find(
-        ({ severity, kind }) => severity !== 'note' && kind !== 'update-failed',
-      );
-      if (fault !== undefined) {
-        return fault;
+      const cause = other && causeInDependency(service.spec.name, other);
+      if (cause !== undefined) {
+        return cause;
       }
       reached.add(other?.service ?? service);
     }
   }
   return undefined;
+}
+
+function causeInDependency(waiter: string, { service, findings }: JudgedService): Cause | undefined {
+  const { name } = service.spec;
+  const waits = `${waiter} waits for ${name}, which`;
+  const fault = findings.find(({ severity, kind }) => severity !== 'note' && kind !== 'update-failed');
+  if (fault !== undefined) {
+    return { problem: `${waits} has a fault.`, node: fault.node, command: fault.command };
+  }
+  if (endsOnPurpose(service) || shouldServe(service)) {
+    return undefined;
+  }
+  if (isScaledAway(service)) {
+    return { problem: `${waits} is scaled to 0.`, command: `skein service scale ${shellWord(`${name}=1`)}` };
+  }
+  return { problem: `${waits} is stopped.`, command: startCommand(service.spec) };
 }
 
 /** Undefined while some entry node serves, or is about to. */
@@ -270,10 +291,10 @@ function causeAtDomain(
     : { problem: fault.Problem, command: fault.Command };
 }
 
-/** @param awaited the fault of a service that it depends on */
+/** @param awaited lies in a service that it depends on */
 function causeInService(
   { service, replicas, findings, wayBack }: JudgedService,
-  awaited: Finding | undefined,
+  awaited: Cause | undefined,
 ): Cause {
   const { name } = service.spec;
   const current = replicas.flatMap((replica) => replica.current);
@@ -282,8 +303,7 @@ function causeInService(
     return { problem: `${name} waits for its data.`, node: dataWait.node, command: dataWait.command };
   }
   if (awaited !== undefined && current.some(({ status }) => status.state === 'pending')) {
-    const problem = `${name} waits for ${awaited.subject?.name}, which has a fault.`;
-    return { problem, node: awaited.node, command: awaited.command };
+    return awaited;
   }
   const [last] = replicas.flatMap(({ past }) => past.slice(0, 1)).sort((a, b) => endOf(b) - endOf(a));
   const crash = last !== undefined && isCrash(last) ? last : undefined;

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect } from 'vitest';
+import type { FindingList } from '../../shared/api/findings.ts';
 import { useCluster } from './support/cluster.ts';
 import { run } from './support/command.ts';
 import { eventually } from './support/eventually.ts';
@@ -105,6 +106,29 @@ describe.concurrent('skein stack, day by day', { timeout: 400_000 }, () => {
     }
     await folder.skein('stack rm --volumes --yes');
     expect(await folder.skein('service ls')).not.toContain('day_');
+  });
+
+  test('calls a site down whose database is scaled to 0 or stopped, and its advice brings it up', async ({
+    folder,
+  }) => {
+    const web = { ...BOX, ports: ['8392:80'], depends_on: ['db'] };
+    folder.write(compose({ db: BOX, web }, { name: 'idle' }));
+    await folder.skein('stack deploy');
+    const startAlone = 'service update -d --label-rm skein.stopped idle_web';
+    for (const lines of [['service scale -d idle_db=0', 'stack start -d'], [startAlone]]) {
+      await folder.skein('stack stop');
+      for (const line of lines) {
+        await folder.skein(line);
+      }
+      const advice = await eventually('the finding', WAIT_MS, async () => {
+        const { Findings } = JSON.parse((await folder.attempt('doctor --format json')).stdout) as FindingList;
+        return Findings.find(({ Problem }) => Problem.includes('idle_web waits for idle_db'))?.Command;
+      });
+      await folder.skein(advice.replace('skein ', ''));
+      await eventually('both services', WAIT_MS, async () => {
+        return (await folder.skein('stack services --format {{.Replicas}}')) === '1/1\n1/1\n';
+      });
+    }
   });
 
   test('fails a start that waits for a failed migration, which the doctor only notes after a rollback', async ({

@@ -1,11 +1,11 @@
 // What the calls on services do for the label that stops a service. A stop is a state and no version: it replaces no
 // previous spec, no rollback undoes it, and it runs no job. Pure.
 import { isStoppedByUser, STOPPED_LABEL } from '../../../shared/api/stack_labels.ts';
-import { STACK_LABEL } from '../../../shared/model/dependency.ts';
 import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import { isJob, withNewRun, withoutOpenRuns } from '../../../shared/model/job.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
+import { startCommand } from '../../../shared/model/start_command.ts';
 import { readSchedule } from '../../../shared/schedule/labels.ts';
 import type { ReadView } from '../../store/api.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';
@@ -48,13 +48,8 @@ export function keepingStop(service: Service): Service {
 
 /** For a change that leaves the service stopped. */
 export function stopWarnings({ spec }: Service): readonly string[] {
-  const stack = spec.labels[STACK_LABEL];
-  const command =
-    stack === undefined
-      ? `service update --label-rm ${STOPPED_LABEL} ${spec.name}`
-      : `stack start --stack ${stack} ${spec.name}`;
   return isStoppedByUser(spec)
-    ? [`${spec.name} is stopped, and runs no task until \`skein ${command}\``]
+    ? [`${spec.name} is stopped, and runs no task until \`${startCommand(spec)}\``]
     : [];
 }
 
