@@ -46,10 +46,11 @@ const timeout = (minutes + 60) * MINUTE_MS;
 async function playRounds(world: World, evidence: string): Promise<void> {
   const pairs = new Pairs(STEPS, join(FOLDER, 'pairs.txt'));
   const rounds = new Rounds(world);
-  const endMs = Date.now() + minutes * MINUTE_MS;
+  const beganMs = Date.now();
+  const endMs = beganMs + minutes * MINUTE_MS;
   await world.noteHomes();
   for (let played = 0; Date.now() < endMs && played !== typedRounds?.length; played += 1) {
-    await noteLevels(join(evidence, 'levels.tsv'), played);
+    await noteLevels(join(evidence, 'levels.tsv'), played, beganMs);
     world.transcript.note(`== round ${played + 1}`);
     const typed = typedRounds?.[played];
     for (const pair of await rounds.play(
