@@ -246,10 +246,12 @@ function causeInDependency(waiter: string, { service, findings }: JudgedService)
   if (endsOnPurpose(service) || shouldServe(service)) {
     return undefined;
   }
-  if (isScaledAway(service)) {
-    return { problem: `${waits} is scaled to 0.`, command: `skein service scale ${shellWord(`${name}=1`)}` };
-  }
-  return { problem: `${waits} is stopped.`, command: startCommand(service.spec) };
+  const isStopped = isStoppedByUser(service.spec);
+  const commands = [
+    ...(isScaledAway(service) ? [`skein service scale ${shellWord(`${name}=1`)}`] : []),
+    ...(isStopped ? [startCommand(service.spec)] : []),
+  ];
+  return { problem: `${waits} is ${isStopped ? 'stopped' : 'scaled to 0'}.`, command: commands.join(' && ') };
 }
 
 /** Undefined while some entry node serves, or is about to. */

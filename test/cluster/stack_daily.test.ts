@@ -115,7 +115,8 @@ describe.concurrent('skein stack, day by day', { timeout: 400_000 }, () => {
     folder.write(compose({ db: BOX, web }, { name: 'idle' }));
     await folder.skein('stack deploy');
     const startAlone = 'service update -d --label-rm skein.stopped idle_web';
-    for (const lines of [['service scale -d idle_db=0', 'stack start -d'], [startAlone]]) {
+    const scaleAway = 'service scale -d idle_db=0';
+    for (const lines of [[scaleAway, 'stack start -d'], [startAlone], [scaleAway, startAlone]]) {
       await folder.skein('stack stop');
       for (const line of lines) {
         await folder.skein(line);
@@ -124,7 +125,9 @@ describe.concurrent('skein stack, day by day', { timeout: 400_000 }, () => {
         const { Findings } = JSON.parse((await folder.attempt('doctor --format json')).stdout) as FindingList;
         return Findings.find(({ Problem }) => Problem.includes('idle_web waits for idle_db'))?.Command;
       });
-      await folder.skein(advice.replace('skein ', ''));
+      for (const line of advice.split(' && ')) {
+        await folder.skein(line.replace('skein ', ''));
+      }
       await eventually('both services', WAIT_MS, async () => {
         return (await folder.skein('stack services --format {{.Replicas}}')) === '1/1\n1/1\n';
       });
