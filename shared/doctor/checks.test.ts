@@ -6,7 +6,7 @@ import type { Node } from '../model/node.ts';
 import { node, service, serviceSpec, task, taskSpec } from '../../test/support/objects.ts';
 import { checkCluster, checkImages, imagesFor } from './cluster_checks.ts';
 import { type NodeFacts, readNodeFacts, type SilentPeer } from './facts.ts';
-import { DAY_MS, type Finding } from './finding.ts';
+import { DAY_MS, type Finding, START_DAEMON } from './finding.ts';
 import { checkClocks, checkPorts } from './link_checks.ts';
 import { checkNode } from './node_checks.ts';
 import { judgeServices } from './service_checks.ts';
@@ -217,3 +217,16 @@ it.each([
     expect([text.includes('node rm'), text.includes('systemctl start')]).toEqual([expected, expected]);
   },
 );
+
+it.each([
+  ['10.0.0.1', 'skein node ls'],
+  ['10.0.0.2', START_DAEMON],
+])('a down node with a namesake at %s gets the advice %s', (address, command) => {
+  const now = node({ id: 'h3', status: { state: 'ready', message: '', address } });
+  const former: Node = { ...now, id: 'old', status: { state: 'down', message: '', address: '10.0.0.1' } };
+  const findings = checkCluster({ nodes: [now, former], services: [], tasks: [] }, 0);
+  expect(findings.find(({ kind }) => kind === 'node-absent')).toMatchObject({
+    problem: expect.stringContaining('skein node rm --force old'),
+    command,
+  });
+});

@@ -82,7 +82,7 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
   const { services, tasks } = inStoreTime(cluster, { now, timeOfDay });
   const judged = withWayBack(judgeServices(services, tasks, nodes, now, cluster.copies), releases);
   const sites = checkSites({ judged, domains, nodes, now });
-  return [
+  const findings = [
     ...sites,
     ...checkManagers(cluster),
     ...cluster.nodes.flatMap((node) => checkPresence(node, cluster, timeOfDay)),
@@ -104,6 +104,26 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
     ...checkGrants(cluster.grants ?? [], timeOfDay),
     ...checkDates(now - timeOfDay),
   ];
+  return withReturnedHosts(findings, nodes);
+}
+
+/** A host that has joined again runs its skeind already, so no start brings its former node back. */
+function withReturnedHosts(findings: readonly Finding[], nodes: readonly Node[]): readonly Finding[] {
+  const placeOf = (node: Node) => `${nameOf(node)} ${node.status.address}`;
+  const ready = new Set(nodes.filter(({ status }) => status.state === 'ready').map(placeOf));
+  const formerIds = new Map(
+    nodes
+      .filter((node) => node.status.state === 'down' && ready.has(placeOf(node)))
+      .map((node) => [nameOf(node), node.id]),
+  );
+  return findings.map((finding) => {
+    const id = finding.command === START_DAEMON ? formerIds.get(finding.node) : undefined;
+    if (id === undefined) {
+      return finding;
+    }
+    const problem = `${finding.problem} A new node has its name and address, so ${id} does not come back.`;
+    return { ...finding, problem, command: 'skein node ls' };
+  });
 }
 
 export function unexamined(node: Node, severity: Finding['severity'], reason: string): Finding {
