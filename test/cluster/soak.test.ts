@@ -54,7 +54,7 @@ async function playRounds(world: World, evidence: string): Promise<void> {
     world.transcript.note(`== round ${played + 1}`);
     const typed = typedRounds?.[played];
     for (const pair of await rounds.play(
-      typed === undefined ? drawnScript(world, pairs) : typedScript(typed),
+      typed === undefined ? drawnScript(world, pairs, rounds.taken) : typedScript(typed),
     )) {
       pairs.noteMet(pair);
     }

@@ -39,34 +39,40 @@ export function typedScript(steps: readonly Step[]): Script {
 /**
  * While a host has the old release, each round upgrades one beside one other step.
  * Later, one round in five has a single step, and one in five has only gentle steps, which the judges hold to more.
+ * @param taken the steps that this run has taken. The others come first, also if their pairs have met in other runs
  */
-export function drawnScript(world: World, pairs: Pairs): Script {
+export function drawnScript(world: World, pairs: Pairs, taken: ReadonlySet<Step>): Script {
   if (!world.machines.isUpgraded) {
     // 1.2.0 takes a snapshot for the present data.
     const bearable = STEPS.filter(({ name }) => name !== 'return to a snapshot');
     const [first, second] = world.pick(pairs.rarest(bearable, stepNamed('upgrade a node')));
     return typedScript(world.draw(1) === 0 ? [first, second] : [second, first]);
   }
+  const untaken = STEPS.filter((step) => !taken.has(step));
   const form = world.pick(['single', 'gentle', 'any', 'any', 'any']);
   if (form === 'single') {
-    return typedScript([world.pick(STEPS)]);
+    return typedScript([world.pick(untaken.length > 0 ? untaken : STEPS)]);
   }
   const steps = STEPS.filter(({ kind }) => form === 'any' || kind === 'gentle');
   const wanted = pairs.rarest(steps);
   return (stage) => {
-    const best = stage.begun.length === 0 ? wanted.flat() : bestPartners(stage, steps, wanted);
-    return best.length === 0 ? undefined : world.pick(best);
+    const possible = steps.filter(
+      (step) => stage.begun.length < MAX_STEPS && !stage.begun.includes(step) && stage.canBegin(step),
+    );
+    const fresh = possible.filter((step) => untaken.includes(step));
+    const best = stage.begun.length === 0 ? wanted.flat() : bestPartners(stage, possible, wanted);
+    const [choice] = [best.filter((step) => fresh.includes(step)), fresh, best].filter(
+      (some) => some.length > 0,
+    );
+    return choice && world.pick(choice);
   };
 }
 
 /** The steps that would make the most wanted pairs with the running ones. */
-function bestPartners(stage: Stage, steps: readonly Step[], wanted: readonly Pair[]): readonly Step[] {
+function bestPartners(stage: Stage, possible: readonly Step[], wanted: readonly Pair[]): readonly Step[] {
   const gainOf = (step: Step) =>
     stage.running.filter((other) => wanted.some((pair) => pair.includes(step) && pair.includes(other)))
       .length;
-  const possible = steps.filter(
-    (step) => stage.begun.length < MAX_STEPS && !stage.begun.includes(step) && stage.canBegin(step),
-  );
   const most = Math.max(1, ...possible.map(gainOf));
   return possible.filter((step) => gainOf(step) === most);
 }

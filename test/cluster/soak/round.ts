@@ -10,12 +10,15 @@ import type { Pair } from './pairs.ts';
 import { roundText } from './plan.ts';
 import { addGrantLine } from './scene.ts';
 import { SECOND_STACK } from './steps/stack_steps.ts';
+import type { Step } from './steps/step.ts';
 import type { World } from './world.ts';
 
 /** An alert needs a minute, and may come late. So it can belong to the round before. */
 const ALERT_LAG_MS = 120_000;
 
 export class Rounds {
+  /** On this build. */
+  readonly taken = new Set<Step>();
   private readonly world: World;
   /** When the last round ended that was not gentle. */
   private gentleSinceMs = Date.now();
@@ -33,6 +36,9 @@ export class Rounds {
     world.reader.failures.length = 0;
     await overlap.play(script);
     const steps = overlap.begun;
+    for (const step of wasUpgraded ? steps : []) {
+      this.taken.add(step);
+    }
     world.transcript.note(`== that was ${roundText(steps)}`);
     if (steps.some(({ name }) => name === 'damage the repository')) {
       await this.settle();
