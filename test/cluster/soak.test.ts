@@ -1,7 +1,7 @@
 // Real applications live through overlapping steps and faults, and five judges watch from outside.
 // docs/design/soak.md has the method and the variables.
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { errorMessage } from '../../shared/errors.ts';
@@ -17,7 +17,7 @@ import { drawnScript, parseRounds, roundText, STEPS, typedScript } from './soak/
 import { Rounds } from './soak/round.ts';
 import { setScene } from './soak/scene.ts';
 import { World } from './soak/world.ts';
-import { projectRoot } from './support/lab.ts';
+import { labName, projectRoot } from './support/lab.ts';
 import { hasSshd } from './support/sshd.ts';
 import { buildRelease, hasCommit, releaseFolder } from './upgrade/build.ts';
 
@@ -93,9 +93,13 @@ describe.runIf(canRun)('the soak', { timeout }, () => {
     expect(missingArchives, 'run deploy/soak-images.sh first').toEqual([]);
     await buildRelease(LAST_RELEASE);
     const evidence = join(FOLDER, isLong ? `seed-${seed}` : 'short');
-    await rm(evidence, { recursive: true, force: true });
-    await mkdir(evidence, { recursive: true });
-    const world = new World(seed, applications, await mkdtemp('/var/tmp/skt-soak-'), evidence);
+    // A run that was killed has left its disks here.
+    const scratch = `/var/tmp/skt-soak-${labName}`;
+    for (const folder of [evidence, scratch]) {
+      await rm(folder, { recursive: true, force: true });
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+    }
+    const world = new World(seed, applications, scratch, evidence);
     onTestFinished(async () => {
       world.channel.close();
       world.terminal.ci.close();
