@@ -92,7 +92,9 @@ export async function judgeSchedule({ backups, transcript }: World): Promise<voi
 
 /** @param sinceMs no fault has happened since, and no site was down for a minute */
 export function judgeSilence({ channel, transcript }: World, sinceMs: number): void {
-  for (const { title } of channel.told.filter(({ event, atMs }) => event === 'begin' && atMs > sinceMs)) {
+  const begun = channel.told.filter(({ event, atMs }) => event === 'begin' && atMs > sinceMs);
+  // A move or a deploy stops a database for seconds, and a job that runs just then does fail.
+  for (const { title } of begun.filter((told) => !told.title.endsWith('has failed runs'))) {
     transcript.complain('truth', `gentle steps have caused the alert "${title}"`);
   }
 }
