@@ -9,7 +9,7 @@ import { dependenciesOf } from '../model/dependency.ts';
 import { isJob } from '../model/job.ts';
 import { isUp, type Node } from '../model/node.ts';
 import type { Service } from '../model/service.ts';
-import { startCommand } from '../model/start_command.ts';
+import { startCommand } from '../start_command.ts';
 import { type ContainerTask, isServing, type TaskState } from '../model/task.ts';
 import { shellWord } from '../text.ts';
 import type { SiteAnswers } from './facts.ts';

@@ -5,7 +5,7 @@ import { managerUpgradeProblem } from '../../../shared/model/features.ts';
 import { isJob, withNewRun, withoutOpenRuns } from '../../../shared/model/job.ts';
 import { same } from '../../../shared/model/same.ts';
 import type { Service, ServiceSpec } from '../../../shared/model/service.ts';
-import { startCommand } from '../../../shared/model/start_command.ts';
+import { startCommand } from '../../../shared/start_command.ts';
 import { readSchedule } from '../../../shared/schedule/labels.ts';
 import type { ReadView } from '../../store/api.ts';
 import { checkParts, type PartCheck } from '../checks/changed_parts.ts';

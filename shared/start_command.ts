@@ -1,8 +1,8 @@
 // The command that starts a service which a person has stopped.
-import { STOPPED_LABEL } from '../api/stack_labels.ts';
-import { shellWord } from '../text.ts';
-import { STACK_LABEL } from './dependency.ts';
-import type { ServiceSpec } from './service.ts';
+import { STOPPED_LABEL } from './api/stack_labels.ts';
+import { shellWord } from './text.ts';
+import { STACK_LABEL } from './model/dependency.ts';
+import type { ServiceSpec } from './model/service.ts';
 
 export function startCommand({ name, labels }: ServiceSpec): string {
   const stack = labels[STACK_LABEL];
