@@ -12,16 +12,16 @@ export async function noteLevels(file: string, round: number, beganMs: number): 
   for (const host of HOSTS) {
     const pid = await daemonPid(host);
     const manager = await run('pgrep', ['-P', `${pid}`, '-f', 'manager/main.js'], { mayFail: true });
-    const managerPid = Number.parseInt(manager.stdout, 10);
+    const [ofSkeind, ofManager] = [useOf(pid), useOf(Number.parseInt(manager.stdout, 10))];
     const { blocks, bfree, bsize } = statfsSync(stateOf(host));
     const store = await run('du', ['-sk', `${stateOf(host)}/manager`], { mayFail: true });
     rows.push([
       Math.round((Date.now() - beganMs) / 60_000),
       host,
       pid,
-      useOf(pid).memoryMib,
-      useOf(managerPid).memoryMib,
-      useOf(pid).files + useOf(managerPid).files,
+      ofSkeind.memoryMib,
+      ofManager.memoryMib,
+      ofSkeind.files + ofManager.files,
       Math.round(((blocks - bfree) * bsize) / MIB),
       Number.parseInt(store.stdout, 10),
     ]);
@@ -29,7 +29,7 @@ export async function noteLevels(file: string, round: number, beganMs: number): 
   appendFileSync(file, rows.map((row) => `${row.join('\t')}\n`).join(''));
 }
 
-/** A process that has just ended uses nothing. */
+/** A process that has just ended has no figures: NaN. */
 function useOf(pid: number): { readonly memoryMib: number; readonly files: number } {
   try {
     const [, residentKib] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
@@ -38,6 +38,6 @@ function useOf(pid: number): { readonly memoryMib: number; readonly files: numbe
       files: readdirSync(`/proc/${pid}/fd`).length,
     };
   } catch {
-    return { memoryMib: 0, files: 0 };
+    return { memoryMib: Number.NaN, files: Number.NaN };
   }
 }
