@@ -16,6 +16,7 @@ beforeEach(async () => {
   const Result = [listed('aaaa0000'), listed('bbbb0000', 'original'), listed('cccc0000', 'copy')];
   daemon.answers = {
     'POST /skein/backups/list': { json: { Result } },
+    'GET /skein/backups': { json: { Cluster: { Damage: '' } } },
     'POST /skein/backups/forget': { json: { Result: {} } },
   };
 });
@@ -39,4 +40,9 @@ it('the original forgets the backup of a drill, and is told whose it is', async 
 it('the list names the backups of other copies beside the table', async () => {
   expect((await run('backup ls')).stderr).toMatch(/^Made by .*: bbbb0000\nMade by .*: cccc0000\n$/);
   expect((await run('backup ls -q')).stderr).toBe('');
+});
+
+it('the list warns of a damaged repository', async () => {
+  daemon.answers['GET /skein/backups'] = { json: { Cluster: { Damage: 'a file is lost' } } };
+  expect((await run('backup ls')).stderr).toMatch(/The repository is damaged.*'skein doctor'/);
 });

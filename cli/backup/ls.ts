@@ -1,5 +1,5 @@
 // skein backup ls: the backups that the repository has, newest first.
-import { type ListedBackup, otherSeriesLines } from '../../shared/api/backups.ts';
+import { type BackupStatus, type ListedBackup, otherSeriesLines } from '../../shared/api/backups.ts';
 import { namesText } from '../../shared/formats/amount_text.ts';
 import { shortId, truncateText } from '../../shared/formats/units.ts';
 import { defineCommand } from '../command.ts';
@@ -50,6 +50,12 @@ export const command = defineCommand({
         const text = `${ID} is the last backup with earlier data of ${namesText(LastOf)}. It stays until you forget it.`;
         context.stderr.write(`${printable(text)}\n`);
       }
+    }
+    // Which backups have lost data is known only after the repair.
+    if (explained.length > 0 && (await context.api.get<BackupStatus>('/skein/backups')).Cluster?.Damage) {
+      context.stderr.write(
+        "The repository is damaged, so even a complete backup may not restore. See 'skein doctor'.\n",
+      );
     }
     return 0;
   },
