@@ -230,3 +230,17 @@ it.each([
     command,
   });
 });
+
+it('a third namesake that is down elsewhere is still told to start', () => {
+  const at = (id: string, state: 'ready' | 'down', address: string): Node => ({
+    ...node({ id: 'h3', status: { state, message: '', address } }),
+    id,
+  });
+  const nodes = [
+    at('new', 'ready', '10.0.0.1'),
+    at('old', 'down', '10.0.0.1'),
+    at('third', 'down', '10.0.0.2'),
+  ];
+  const findings = checkCluster({ nodes, services: [], tasks: [] }, 0);
+  expect(findings.find(({ problem }) => problem.includes('--force third'))?.command).toBe(START_DAEMON);
+});

@@ -107,21 +107,23 @@ export function checkCluster(cluster: ClusterState, now: number): readonly Findi
   return withReturnedHosts(findings, nodes);
 }
 
-/** A host that has joined again runs its skeind already, so no start brings its former node back. */
+/**
+ * A host that has joined again runs its skeind already, so no start brings its former node back.
+ * Findings have only the host's name, so this holds only if no other node with that name is down.
+ */
 function withReturnedHosts(findings: readonly Finding[], nodes: readonly Node[]): readonly Finding[] {
   const placeOf = (node: Node) => `${nameOf(node)} ${node.status.address}`;
   const ready = new Set(nodes.filter(({ status }) => status.state === 'ready').map(placeOf));
-  const formerIds = new Map(
-    nodes
-      .filter((node) => node.status.state === 'down' && ready.has(placeOf(node)))
-      .map((node) => [nameOf(node), node.id]),
-  );
+  const down = nodes.filter(({ status }) => status.state === 'down');
+  const returned = new Set(down.map(nameOf));
+  for (const node of down.filter((one) => !ready.has(placeOf(one)))) {
+    returned.delete(nameOf(node));
+  }
   return findings.map((finding) => {
-    const id = finding.command === START_DAEMON ? formerIds.get(finding.node) : undefined;
-    if (id === undefined) {
+    if (finding.command !== START_DAEMON || !returned.has(finding.node)) {
       return finding;
     }
-    const problem = `${finding.problem} A new node has its name and address, so ${id} does not come back.`;
+    const problem = `${finding.problem} A new node has its name and address, so the former one does not come back.`;
     return { ...finding, problem, command: 'skein node ls' };
   });
 }
