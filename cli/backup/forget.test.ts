@@ -43,6 +43,6 @@ it('the list names the backups of other copies beside the table', async () => {
 });
 
 it('the list warns of a damaged repository', async () => {
-  daemon.answers['GET /skein/backups'] = { json: { Cluster: { Damage: 'a file is lost' } } };
+  daemon.answers = { ...daemon.answers, 'GET /skein/backups': { json: { Cluster: { Damage: 'lost' } } } };
   expect((await run('backup ls')).stderr).toMatch(/The repository is damaged.*'skein doctor'/);
 });
