@@ -70,11 +70,20 @@ export async function followAdvice(world: World, finding: FindingJson, mayFail: 
     }
     return true;
   } catch (error) {
-    if (!mayFail) {
+    if (!mayFail && !(await hasShownDamage(world, finding, error))) {
       transcript.complain('advice', `for "${finding.Title}": ${errorMessage(error)}`);
     }
     return false;
   }
+}
+
+/** An advised backup may be the first to see that the repository is damaged. The finding about that has its own advice. */
+async function hasShownDamage(world: World, { Kind }: FindingJson, error: unknown): Promise<boolean> {
+  return (
+    Kind !== 'backup-damaged' &&
+    errorMessage(error).includes('the repository is damaged') &&
+    (await world.backups.damage()) !== ''
+  );
 }
 
 /** The cluster's doctor sends a person to each absent host. Answers whether one of them has advised to join again. */
