@@ -8,7 +8,7 @@ import type { Terminal } from './terminal.ts';
 
 const PASSWORD = 'only-for-this-test';
 export const BACKUP_MINUTES = 10;
-const CHECK_MS = 300_000;
+const CHECK_SECONDS = 60;
 
 /** A leader whose clock was wrong has dated its backup ahead. */
 export function realTimeOf(timeMs: number): number {
@@ -46,17 +46,19 @@ export class Backups {
     return last;
   }
 
-  /** restic's own verdict. Empty if the repository is sound. */
+  /**
+   * restic's own verdict. Empty if the repository is sound.
+   * restic names a lost file at once. If that file had folders, it then tries to read each of them for a minute.
+   */
   async damage(): Promise<string> {
-    const { code, stderr } = await run(
-      'restic',
-      ['-r', this.repository, 'check', '--no-lock', '--no-cache'],
-      {
-        env: { RESTIC_PASSWORD: PASSWORD },
-        mayFail: true,
-        timeoutMs: CHECK_MS,
-      },
-    );
+    const check = ['restic', '-r', this.repository, 'check', '--no-lock', '--no-cache'];
+    const { code, stderr } = await run('timeout', [`${CHECK_SECONDS}`, ...check], {
+      env: { RESTIC_PASSWORD: PASSWORD },
+      mayFail: true,
+    });
+    if (code !== 0 && stderr === '') {
+      throw new Error(`restic has given no verdict, and exit code ${code}`);
+    }
     return code === 0 ? '' : stderr;
   }
 }
