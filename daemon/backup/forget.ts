@@ -1,16 +1,15 @@
 // Removes backups from the repository: those that have expired, and those that a person names.
-import { eachOf } from '../../shared/async/each_of.ts';
-import { errorMessage } from '../../shared/errors.ts';
 import { namesText } from '../../shared/formats/amount_text.ts';
 import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups } from '../../worker/backup/catalog.ts';
-import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
+import { despiteStaleLocks } from './locks.ts';
 import { contentsOf, openKnown } from './repository.ts';
-import { ableNodes, NODES_AT_ONCE, orderFrom, type Run } from './run.ts';
+import type { Run } from './run.ts';
 import { otherSeriesOf, withoutRivals } from './series.ts';
 
 /** After a complete backup. */
@@ -78,26 +77,5 @@ async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
   }
   await run.write({ kind: 'forgetting' });
   run.tell({ Progress: 'removing old backups' });
-  await restic.forget(snapshotIds, signal).catch(async (error: unknown) => {
-    if (!hasCode(error, 'repository-locked')) {
-      throw error;
-    }
-    await unlockEverywhere(run);
-    await restic.forget(snapshotIds, signal);
-  });
-}
-
-/** For half an hour, only the host of a killed restic can tell that its lock is stale. */
-export async function unlockEverywhere(run: Run): Promise<void> {
-  const jobs = await run.node.backup().plan(run);
-  // Other workers must not get the repository's password.
-  const trusted = (await ableNodes(run)).filter(
-    ({ id, role }) => role === 'manager' || jobs.some(({ nodeId }) => nodeId === id),
-  );
-  await eachOf(trusted, NODES_AT_ONCE, run.signal, async ({ id }) => {
-    // If the lock stays, the next try says so.
-    await orderFrom(run, id, 'unlock', 'removing stale locks', { target: run.backups.settings.target }).catch(
-      (error: unknown) => run.tell({ Progress: errorMessage(error) }),
-    );
-  });
+  await despiteStaleLocks(run, 'removing old backups', () => restic.forget(snapshotIds, signal), []);
 }

@@ -10,13 +10,14 @@ import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import type { BackupJob } from '../../shared/protocol/backup.ts';
 import { type Backup, backupTags, FILENAMES, type Part, readBackups } from '../../worker/backup/catalog.ts';
-import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
-import { type Snapshot, UNTIL_STALE_MS } from '../../worker/backup/restic.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
+import type { Snapshot } from '../../worker/backup/restic.ts';
 import { damageIn } from '../../worker/backup/restic_reason.ts';
 import { continuedBy } from '../../worker/backup/retention.ts';
 import { idOf, madeOf, namedBackup, sourceText } from './choose.ts';
-import { forgetExpired, unlockEverywhere } from './forget.ts';
+import { forgetExpired } from './forget.ts';
 import { tellLeftOut } from './left_out.ts';
+import { despiteStaleLocks } from './locks.ts';
 import { isSuspect, readBack, repairIndex } from './read_back.ts';
 import { contentsOf, openKnown } from './repository.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run, workOf } from './run.ts';
@@ -137,7 +138,11 @@ async function saveAll(run: Run, startedAt: number, { saved, isScheduled }: Back
   const { restic, signal } = run;
   const { series } = run.backups;
   const repositoryId = await openKnown(restic, run.backups, signal);
-  const [before, keyIds] = await Promise.all([restic.snapshots(signal), keysWhenUnlocked(run)]);
+  const [before, keyIds] = await Promise.all([
+    restic.snapshots(signal),
+    // A host that died while it pruned has left a lock, which would fail each part.
+    despiteStaleLocks(run, 'opening the repository', () => restic.keyIds(signal)),
+  ]);
   const isRepaired = await repairIndex(run, isScheduled);
   const all = readBackups(before);
   const earlier = all.filter((backup) => backup.series === series);
@@ -163,22 +168,6 @@ async function saveAll(run: Run, startedAt: number, { saved, isScheduled }: Back
   const backups = readBackups(snapshots).filter(({ clusterId }) => clusterId === backup.clusterId);
   const fault = await readBack(run, { backups, made: backup, isScheduled, isRepaired });
   return { backup, outcomes, fault, snapshots, repositoryId };
-}
-
-/** A host that died while it pruned has left a lock, which would fail each part. The backup outwaits it. */
-async function keysWhenUnlocked(run: Run): Promise<readonly string[]> {
-  const { restic, signal } = run;
-  return restic.keyIds(signal).catch(async (error: unknown) => {
-    if (!hasCode(error, 'repository-locked')) {
-      throw error;
-    }
-    await unlockEverywhere(run);
-    return restic.whenUnlocked(
-      workOf(run, 'opening the repository'),
-      () => restic.keyIds(signal),
-      UNTIL_STALE_MS,
-    );
-  });
 }
 
 /** The parts on which a new backup may build. */

@@ -4,6 +4,7 @@ import type { ClusterBackups, RepositoryCheck } from '../../shared/model/volumes
 import type { Backup } from '../../worker/backup/catalog.ts';
 import type { Damage } from '../../worker/backup/restic_reason.ts';
 import { idOf } from './choose.ts';
+import { despiteStaleLocks } from './locks.ts';
 import { type Run, workOf } from './run.ts';
 
 const DAY_MS = 86_400_000;
@@ -49,7 +50,7 @@ export async function repairIndex(run: Run, isScheduled: boolean): Promise<boole
     return false;
   }
   try {
-    await restic.whenUnlocked(workOf(run, 'rebuilding the index'), () => restic.rebuildIndex(signal));
+    await despiteStaleLocks(run, 'rebuilding the index', () => restic.rebuildIndex(signal));
     run.tell({ Note: "Rebuilt the repository's index. All data is read anew" });
     return true;
   } catch (error) {

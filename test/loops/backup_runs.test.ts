@@ -489,6 +489,19 @@ it('a lock that a killed restic has left fails no backup', async () => {
   expect(during.order.mock.calls[0]?.[0]).toMatch(/unlock$/);
 });
 
+it('a lock that a killed restic has left on another host does not hinder a repair', async () => {
+  during.check.mockReturnValue([PACK_GONE]);
+  await expect(backUp()).rejects.toThrow('the repository is damaged');
+  during.rebuild.mockImplementation(() => {
+    if (!during.order.mock.calls.some(([url]) => url.endsWith('/unlock'))) {
+      throw repositoryLocked('locked');
+    }
+    during.check.mockReturnValue([]);
+  });
+  await backUp();
+  expect(findings()).toEqual([]);
+});
+
 it('a restored cluster does not resume after the former one has made another backup', async () => {
   await backUp();
   const former = runOn(leaderId);
