@@ -1,8 +1,9 @@
 // The hosts as members of the cluster: who leads, and how the operator makes each an active manager again.
+import { readdir } from 'node:fs/promises';
 import { joinRequest, token } from '../support/cluster.ts';
 import { Engine, type NodeJson } from '../support/engine.ts';
 import { eventually } from '../support/eventually.ts';
-import type { Host } from '../support/lab.ts';
+import { type Host, stateOf } from '../support/lab.ts';
 import { HOSTS } from './machines.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -13,6 +14,8 @@ function isWhole({ Status, ManagerStatus }: NodeJson): boolean {
 }
 
 export class Members {
+  /** The folders of arriving moves that were out of the cluster's reach. */
+  readonly stranded = new Set<string>();
   private readonly terminal: Terminal;
 
   constructor(terminal: Terminal) {
@@ -52,9 +55,18 @@ export class Members {
     );
   }
 
+  /** For a host that has left, or whose earlier disk has come back. */
+  async noteStranded(host: Host): Promise<void> {
+    const folders = await readdir(`${stateOf(host)}/volumes`).catch(() => []);
+    for (const folder of folders.filter((name) => name.startsWith('.arriving-'))) {
+      this.stranded.add(folder);
+    }
+  }
+
   /** The host leaves whatever it takes itself to be a member of, and joins as a manager. */
   async joinAgain(host: Host, through: readonly Host[] = HOSTS.filter((one) => one !== host)): Promise<void> {
     await this.terminal.attempt('skein swarm leave --force', { host });
+    await this.noteStranded(host);
     let tries = 0;
     await eventually(`${host} joins`, WAIT_MS, async () => {
       tries += 1;

@@ -12,6 +12,8 @@ import type { World } from '../world.ts';
 
 /** Ids, digests and times differ between two clusters. */
 const OWN = /\b[0-9a-z]{25}\b|sha256:[0-9a-f]{64}|(?<=[-_.])[0-9a-f]{6,}\b/g;
+/** These depend on a service's past. */
+const OF_THE_PAST = /\.(ForceUpdate|UpdateConfig\.FailureAction) = /;
 const LEFTOVER_MS = 60_000;
 
 export async function judgeTwin(world: World): Promise<void> {
@@ -39,7 +41,7 @@ async function describe({ terminal }: World): Promise<string[]> {
   const { Domains } = await terminal.read<DomainList>('/skein/domains');
   const routes = Domains.flatMap(({ Name, Port, Service, Rules }) => flatten(Name, { Port, Service, Rules }));
   const facts = [...services.flatMap(({ Spec }) => flatten(Spec.Name, Spec)), ...routes];
-  return facts.filter((fact) => !fact.includes('.ForceUpdate = ')).map((fact) => fact.replace(OWN, 'ID'));
+  return facts.filter((fact) => !OF_THE_PAST.test(fact)).map((fact) => fact.replace(OWN, 'ID'));
 }
 
 function flatten(path: string, value: unknown): string[] {
@@ -59,7 +61,7 @@ async function judgeHosts(world: World): Promise<void> {
   }).catch(complain);
 }
 
-async function leftovers({ terminal }: World): Promise<string[]> {
+async function leftovers({ terminal, members }: World): Promise<string[]> {
   const tasks = await terminal.read<TaskJson[]>('/tasks');
   const left: string[] = [];
   for (const host of HOSTS) {
@@ -75,7 +77,7 @@ async function leftovers({ terminal }: World): Promise<string[]> {
         .filter(({ Names }) => !tasks.some(({ ID }) => Names.join().includes(ID)))
         .map(({ Names }) => `container ${Names} on ${host}`),
       ...folders
-        .filter((folder) => !Volumes.some(({ Name }) => Name === folder))
+        .filter((folder) => !Volumes.some(({ Name }) => Name === folder) && !members.stranded.has(folder))
         .map((folder) => `volumes/${folder} on ${host}`),
     );
   }

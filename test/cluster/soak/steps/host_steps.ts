@@ -114,6 +114,7 @@ async function bootWithoutDisk(world: World, { host }: Targets): Promise<void> {
     world.hasLostData ||= hidden.some((path) => path.includes('/_data/'));
     await rm(volumes, { recursive: true, force: true });
     await rename(`${volumes}.away`, volumes);
+    await world.members.noteStranded(host);
   });
 }
 
@@ -138,7 +139,10 @@ async function returnToSnapshot(world: World, { host }: Targets): Promise<void> 
   await world.members.untilWhole(host);
   await delay(TROUBLE_MS);
   world.hasLostData = true;
-  await whileOff(world, host, putBack);
+  await whileOff(world, host, async () => {
+    await putBack();
+    await world.members.noteStranded(host);
+  });
   await delay(TROUBLE_MS);
 }
 
