@@ -30,7 +30,7 @@ export interface LocalNode {
   readonly clusterId: Id;
   /** True on a manager whose manager process answers. */
   readonly controlAvailable: boolean;
-  /** Its manager stays off, because its raft log has lost entries. */
+  /** Its manager stays off, because its raft log does not fit the leader's. */
   readonly isManagerBehind?: true;
   /** Why the state is `error`, or what a pending node waits for. */
   readonly error: string;

@@ -119,7 +119,7 @@ export class ManagerSupervisor {
     return this.failure;
   }
 
-  /** The manager's log has lost entries, so it is not started again. */
+  /** The manager's log does not fit the leader's, so it is not started again. */
   get isBehind(): boolean {
     return this.behind;
   }

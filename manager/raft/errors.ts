@@ -115,7 +115,7 @@ export function raftStopped(cause?: unknown): SkeinError {
   );
 }
 
-/** `manager-behind`: this member has forgotten entries, and perhaps votes. It must never count again. */
+/** `manager-behind`: this member has forgotten entries and perhaps votes, or it has entries that the others forgot. It must never count again. */
 export function managerBehind(nodeId: string): SkeinError {
   return new SkeinError(
     'conflict',

@@ -10,7 +10,7 @@ export interface MemberFile {
   readonly raftId: number;
   /** The members at the time of the join. */
   readonly members: readonly RaftMember[];
-  /** A leader has shown that the log lost entries. The next leader would not know, so the member remembers it. */
+  /** A leader has shown that the log does not fit its own. The next leader would not know, so the member remembers it. */
   readonly isBehind?: true;
 }
 

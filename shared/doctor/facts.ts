@@ -94,7 +94,7 @@ export interface NodeFacts {
   readonly sshProblem?: SshProblem | undefined;
   /** Why this manager could not run the hook of `--acme-dns`. */
   readonly dnsHookProblem?: string;
-  /** Its manager stays off, because its raft log has lost entries. */
+  /** Its manager stays off, because its raft log does not fit the leader's. */
   readonly isManagerBehind?: true;
   /** Of the services with recent requests, the worst first. */
   readonly siteAnswers?: readonly SiteAnswers[];

@@ -1,7 +1,7 @@
 // How entries and snapshots reach followers, as transcripts.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Group, member } from './test/group.ts';
-import type { MessageOf } from './types.ts';
+import { LostEntries, type MessageOf } from './types.ts';
 
 describe('replication', () => {
   it('probes with one message, then sends without waiting for answers', () => {
@@ -166,6 +166,29 @@ describe('replication', () => {
     expect(group.propose(1, 'y')).toEqual({ ok: false, reason: 'uncommitted-full' });
     group.deliver();
     expect(group.propose(1, 'y')).toMatchObject({ ok: true });
+  });
+});
+
+describe('after a majority has forgotten committed entries', () => {
+  it.for([0, 2, 5])('the member that has them ends, when the new leader has made %i more', (more) => {
+    const group = lead(new Group(3));
+    group.down.add(2);
+    for (const text of ['a', 'b', 'c']) {
+      group.propose(1, text);
+    }
+    group.run(2);
+    expect(group.texts(3)).toEqual(['a', 'b', 'c']);
+    group.down.clear();
+    group.down.add(3);
+    group.add(1, group.core(2).members());
+    group.run(40);
+    for (let count = 0; count < more; count += 1) {
+      group.propose(2, 'other');
+    }
+    group.run(2);
+    expect(group.texts(2)).toHaveLength(more);
+    group.down.clear();
+    expect(() => group.run(5)).toThrow(LostEntries);
   });
 });
 

@@ -1,5 +1,6 @@
 // Replication: how a follower answers appends and heartbeats, and what the leader does with the answers.
 import { maybeCommit } from './commit.ts';
+import type { RaftLog } from './log.ts';
 import { confirmReads } from './read_index.ts';
 import { askForPosition, broadcastAppend, sendAppends, sendOneAppend } from './sending.ts';
 import type { RaftState } from './state.ts';
@@ -11,8 +12,11 @@ import { LostEntries, type MessageOf } from './types.ts';
 export function handleAppend(state: RaftState, message: MessageOf<'append'>): void {
   const { log } = state;
   const { from, prevIndex, prevTerm } = message;
+  if (contradictsCommitted(log, message)) {
+    throw new LostEntries('the leader has other entries than this member has committed');
+  }
   if (prevIndex < log.committed) {
-    // An old or doubled message. Committed entries cannot differ, so confirm them.
+    // An old or doubled message.
     state.promise(from, { kind: 'append-response', index: log.committed });
     return;
   }
@@ -31,9 +35,20 @@ export function handleAppend(state: RaftState, message: MessageOf<'append'>): vo
   state.promise(from, { kind: 'append-response', index: last });
 }
 
+/** Logs that agree on an entry agree on all before it. So the message's last entry that is committed here decides. */
+function contradictsCommitted(log: RaftLog, message: MessageOf<'append'>): boolean {
+  const { prevIndex, prevTerm, entries } = message;
+  if (prevIndex > log.committed) {
+    return false;
+  }
+  const count = Math.min(entries.length, log.committed - prevIndex);
+  const ownTerm = log.termAt(prevIndex + count);
+  return prevIndex + count > 0 && ownTerm !== undefined && ownTerm !== (entries[count - 1]?.term ?? prevTerm);
+}
+
 export function handleHeartbeat(state: RaftState, message: MessageOf<'heartbeat'>): void {
   if (message.commit > state.log.lastIndex) {
-    throw new LostEntries();
+    throw new LostEntries('a heartbeat commits what this member lost');
   }
   state.log.commitTo(message.commit);
   state.send(message.from, { kind: 'heartbeat-response', readSequence: message.readSequence });

@@ -196,9 +196,9 @@ export function assertCore(condition: boolean, message: string): asserts conditi
   }
 }
 
-/** The one broken invariant that a person can cause: the member's disk went back to an earlier state. */
+/** The one broken invariant that a person can cause: a member's disk went back to an earlier state. */
 export class LostEntries extends Error {
-  constructor() {
-    super('raft invariant broken: a heartbeat commits what this member lost');
+  constructor(sign: string) {
+    super(`raft invariant broken: ${sign}`);
   }
 }
