@@ -242,8 +242,9 @@ command_down() {
   for host in $(hosts) $( { ls "$RUN" 2>/dev/null || true; } | grep -E '^h[0-9]+$' || true); do
     pull_plug "$host"
     unmount_below "$RUN/uts"
-    rm -rf "${STATE:?}/$host"
   done
+  # A test that was killed may have left a host's disk mounted.
+  unmount_below "$STATE"
   for root in $(ip netns list 2>/dev/null | awk -v name="$NAME" '$1 ~ "^" name "-(h[0-9]+|client|switch)$" {print $1}'); do
     ip netns delete "$root"
   done
