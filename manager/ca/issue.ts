@@ -2,13 +2,25 @@
 import { type Cluster, trustedRoots } from '../../shared/model/cluster.ts';
 import type { NodeCertificate } from '../../shared/model/node.ts';
 import type { Random } from '../../shared/random.ts';
-import { type NodeCertificateParameters, signNodeCertificate } from '../../shared/identity/signing.ts';
+import {
+  BACKDATE_MS,
+  type NodeCertificateParameters,
+  signNodeCertificate,
+} from '../../shared/identity/signing.ts';
 import type { CfsslDependencies } from './cfssl.ts';
 import { signNodeExternally } from './external.ts';
 import { urlsOf } from './root_change.ts';
 
 /** Swarm's minimum for the life of a node certificate. */
 export const MIN_CERTIFICATE_LIFE_MS = 60 * 60_000;
+
+/** 9 of the usual 90 days. Much more would bring the next renewal forward. */
+const BACKDATED_PART_OF_LIFE = 0.1;
+
+/** Nobody watches a renewal. If the leader's clock is ahead, the certificate must still be valid by the right time. */
+export function beginOfRenewed({ spec }: Pick<Cluster, 'spec'>, now: number): number {
+  return now - Math.max(BACKDATE_MS, Math.floor(spec.ca.nodeCertExpiryMs * BACKDATED_PART_OF_LIFE));
+}
 
 export interface IssueDependencies extends CfsslDependencies {
   readonly random: Random;

@@ -1,6 +1,7 @@
 // Each certificate costs the leader processor time and all managers a write, so the CA limits their pace.
 import { beforeEach, expect, it } from 'vitest';
 import { ownTurn } from '../../shared/async/slices.ts';
+import { parseCertificates } from '../../shared/identity/certificate.ts';
 import { createKey, createRequest } from '../../shared/identity/keys.ts';
 import { silentLogger } from '../../shared/log.ts';
 import { systemRandom } from '../../shared/random.ts';
@@ -14,7 +15,7 @@ const NODES = ['busy', 'other', 'third', 'fourth'];
 
 let clock: VirtualClock;
 /** Throws when the node is refused. */
-let renew: (nodeId: string, csrPem?: string) => Promise<unknown>;
+let renew: (nodeId: string, csrPem?: string) => ReturnType<CaServer['issueCertificate']>;
 
 beforeEach(async () => {
   clock = new VirtualClock();
@@ -66,6 +67,14 @@ it('a node that retries at the normal pace always gets a certificate', async () 
     await clock.advance(pauseMs);
     await renew('busy');
   }
+});
+
+it('a renewal by a clock that is two days ahead is valid by the right time', async () => {
+  const rightTime = clock.now();
+  await clock.advance(2 * 86_400_000);
+  const { certificateChainPem } = await renew('busy');
+  const [leaf] = parseCertificates(certificateChainPem);
+  expect(Date.parse(leaf?.validFrom ?? '')).toBeLessThan(rightTime);
 });
 
 it('one certificate begins in each turn, and other long work does not wait for all of them', async () => {

@@ -28,6 +28,7 @@ import {
   tooManyRequests,
 } from './errors.ts';
 import {
+  beginOfRenewed,
   type CertificateRequest,
   type IssueDependencies,
   type IssuedCertificate,
@@ -146,7 +147,8 @@ export class CaServer implements CaService {
       const cluster = theCluster(store.view);
       const now = clock.now();
       role = roleOfRenewal(store.view, nodeId, now);
-      const issued = await this.issue(cluster, { csrPem, nodeId, role, now });
+      const notBefore = beginOfRenewed(cluster, now);
+      const issued = await this.issue(cluster, { csrPem, nodeId, role, now, notBefore });
       const signedRole = role;
       const committed = await store.update((tx) => {
         if (
