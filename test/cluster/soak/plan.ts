@@ -15,7 +15,9 @@ const MAX_STEPS = 10;
 function stepNamed(name: string): Step {
   const step = STEPS.find((one) => one.name === name.trim());
   if (step === undefined) {
-    throw new Error(`no step is called "${name.trim()}". These are: ${STEPS.map((one) => one.name).join(', ')}`);
+    throw new Error(
+      `no step is called "${name.trim()}". These are: ${STEPS.map((one) => one.name).join(', ')}`,
+    );
   }
   return step;
 }
