@@ -45,4 +45,5 @@ it('the list names the backups of other copies beside the table', async () => {
 it('the list warns of a damaged repository', async () => {
   daemon.answers = { ...daemon.answers, 'GET /skein/backups': { json: { Cluster: { Damage: 'lost' } } } };
   expect((await run('backup ls')).stderr).toMatch(/The repository is damaged.*'skein doctor'/);
+  expect((await run('backup ls --format json')).stderr).toContain('The repository is damaged');
 });

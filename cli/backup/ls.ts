@@ -52,7 +52,7 @@ export const command = defineCommand({
       }
     }
     // Which backups have lost data is known only after the repair.
-    if (explained.length > 0 && (await context.api.get<BackupStatus>('/skein/backups')).Cluster?.Damage) {
+    if (rows.length > 0 && (await context.api.get<BackupStatus>('/skein/backups')).Cluster?.Damage) {
       context.stderr.write(
         "The repository is damaged, so even a complete backup may not restore. See 'skein doctor'.\n",
       );
