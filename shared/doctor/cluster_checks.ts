@@ -123,7 +123,7 @@ function withReturnedHosts(findings: readonly Finding[], nodes: readonly Node[])
     if (finding.command !== START_DAEMON || !returned.has(finding.node)) {
       return finding;
     }
-    const problem = `${finding.problem} A new node has its name and address, so the former one does not come back.`;
+    const problem = `A new node has this one's name and address, so this one does not come back. ${finding.problem}`;
     return { ...finding, problem, command: 'skein node ls' };
   });
 }

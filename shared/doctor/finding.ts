@@ -78,7 +78,7 @@ export const START_DAEMON = 'systemctl start skeind && skein doctor';
 export const SET_CLOCK = 'timedatectl set-ntp true';
 export const DAY_MS = 86_400_000;
 export const BEHIND_CAUSE =
-  "The manager's raft log does not fit the leader's, as after a manager has returned to a snapshot of its disk. So the manager stays off until it joins again. The node's containers and data stay.";
+  "The manager's raft log does not fit the leader's, as after a manager has returned to a snapshot of its disk. If another manager did, the cluster may have lost its last changes, so check them. This manager stays off until it joins again. The node's containers and data stay.";
 
 /** The node deletes its raft log, and joins under a fresh raft id. */
 export function rejoinCommand(node: string): string {
