@@ -25,8 +25,10 @@ export function clusterImageRoutes(
     const { claims } = isImageId(name)
       ? await node.imageCatalog().find({ name }, context)
       : await clusterImages.pinner.claims(name, context.signal);
+    // The newest comes first, because a service gets that one.
     return claims
       .filter(({ isPulled }) => !isPulled)
+      .sort((one, other) => other.pin.namedAt - one.pin.namedAt)
       .map(({ pin, isManager }) => ({ NodeID: pin.nodeId, Manager: isManager, ImageID: pin.id }));
   });
 
