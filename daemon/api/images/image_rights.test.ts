@@ -74,6 +74,28 @@ describe('the daily work of a stack', () => {
     expect(await ask('ci', 'DELETE /images/shop_tool')).toMatch(/^200/);
   });
 
+  it('goes back to the image that its service ran last, although that has lost its name', async () => {
+    const rebuild = async (version: number) =>
+      idIn(await build('root', `FROM scratch\nENV VERSION=${version}`, 't=wiki:1'));
+    const update = async (Image: string) => {
+      const { Version, Spec } = JSON.parse((await ask('ci', 'GET /services/shop_wiki')).slice(4));
+      const TaskTemplate = { ...Spec.TaskTemplate, ContainerSpec: { Image } };
+      return ask('ci', `POST /services/shop_wiki/update?version=${Version.Index}`, { ...Spec, TaskTemplate });
+    };
+    const earlier = await rebuild(1);
+    expect(await createService('ci', 'shop_wiki', 'wiki:1')).toMatch(/^201/);
+    const foreign = await rebuild(2);
+    expect(await createService('root', 'billing_wiki', 'wiki:1')).toMatch(/^201/);
+    await rebuild(3);
+    expect(await update('base:1')).toMatch(/^200/);
+
+    expect(await ask('ci', `GET /images/${foreign}/json`)).toContain('has no name');
+    expect(await update(`wiki:1@${foreign}`)).toContain('has no name');
+    expect(await ask('previews', `GET /images/${earlier}/json`)).toContain('has no name');
+    expect(await ask('ci', `GET /images/${earlier}/json`)).toMatch(/^200/);
+    expect(await update(`wiki:1@${earlier}`)).toMatch(/^200/);
+  });
+
   it('pulls and runs a public image, and ships a large folder', async () => {
     expect(await ask('ci', 'POST /images/create?fromImage=postgres&tag=16')).toContain('Downloaded');
     expect(await createService('ci', 'shop_db', 'postgres:16')).toMatch(/^201/);

@@ -52,10 +52,11 @@ export class ImageRights {
       this.backend.node.control(),
       { filters: {}, status: false },
       ownCall(this.signal),
-      ({ service: { spec } }) => ({
+      ({ service: { spec, previousSpec } }) => ({
         name: spec.name,
         stack: spec.labels[STACK_LABEL] ?? '',
         images: namesIn(spec.task.container).flatMap((one) => parseNameIfValid(one) ?? []),
+        pinnedIds: [spec, previousSpec].flatMap((one) => one?.task.container.imagePin?.id ?? []),
       }),
     ),
   );
@@ -156,7 +157,17 @@ export class ImageRights {
     return claims.some(({ pin }) => pin.id === name.digest);
   }
 
+  /** Only skein writes a pin. `service rollback` gives the grant that image too. */
+  private async isPinnedInOwnStack(id: string): Promise<boolean> {
+    return (await this.services()).some(
+      ({ stack, pinnedIds }) => coversStack(this.grant.spec, stack) && pinnedIds.includes(id),
+    );
+  }
+
   private async checkIdElsewhere(name: Reference): Promise<void> {
+    if (await this.isPinnedInOwnStack(name.digest)) {
+      return;
+    }
     const asked = { id: name.digest, likeness: '', architecture: '', origin: 'made', names: [] } as const;
     const verdicts = await this.backend.clusterImages.leader.review([asked], this.signal);
     if (verdicts.get(name.digest)?.isElsewhere === true && !(await this.hasThatId(name))) {
@@ -167,7 +178,7 @@ export class ImageRights {
   private async checkImage({ id, repoTags, repoDigests }: LocalImage): Promise<void> {
     const names = [...repoTags, ...repoDigests].map(parseName);
     const owners = await Promise.all(names.map((name) => this.ownerOf(name)));
-    if (names.length === 0) {
+    if (names.length === 0 && !(await this.isPinnedInOwnStack(id))) {
       throw this.closed(`image ${id} has no name, so it may be another stack's`);
     }
     // Its registry would give it to others too. And so a further name closes no public image for everybody else.
