@@ -137,5 +137,22 @@ export class Rounds {
         await terminal.attempt(`skein volume rm ${volume}`, { host });
       }
     }
+    await this.importNewerImages();
+  }
+
+  /** A backup that began before an upgrade lacks the images that the files name by now. */
+  private async importNewerImages(): Promise<void> {
+    const { world } = this;
+    for (const { application, project } of world.writers) {
+      if (project.variables['DATABASE_DEBIAN'] !== '13') {
+        continue;
+      }
+      const { stdout } = await world.terminal.quietly(
+        `skein stack services --format {{.Image}} ${project.stack}`,
+      );
+      if (!stdout.includes(':debian13')) {
+        await world.importImages(application, 13);
+      }
+    }
   }
 }

@@ -138,6 +138,10 @@ async function returnToSnapshot(world: World, { host }: Targets): Promise<void> 
   });
   await world.members.untilWhole(host);
   await delay(TROUBLE_MS);
+  // With a manager that was away, the snapshot would be a majority that knows nothing of the later writes.
+  for (const other of HOSTS) {
+    await world.members.untilWhole(other);
+  }
   world.hasLostData = true;
   await whileOff(world, host, async () => {
     await putBack();
