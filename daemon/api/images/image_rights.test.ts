@@ -74,7 +74,7 @@ describe('the daily work of a stack', () => {
     expect(await ask('ci', 'DELETE /images/shop_tool')).toMatch(/^200/);
   });
 
-  it('goes back to the image that its service ran last, although that has lost its name', async () => {
+  it('goes back to an earlier image of its service, although that has lost its name', async () => {
     const rebuild = async (version: number) =>
       idIn(await build('root', `FROM scratch\nENV VERSION=${version}`, 't=wiki:1'));
     const update = async (Image: string) => {
@@ -88,12 +88,21 @@ describe('the daily work of a stack', () => {
     expect(await createService('root', 'billing_wiki', 'wiki:1')).toMatch(/^201/);
     await rebuild(3);
     expect(await update('base:1')).toMatch(/^200/);
+    expect(await update('shop-wiki:1')).toMatch(/^200/);
 
     expect(await ask('ci', `GET /images/${foreign}/json`)).toContain('has no name');
     expect(await update(`wiki:1@${foreign}`)).toContain('has no name');
     expect(await ask('previews', `GET /images/${earlier}/json`)).toContain('has no name');
     expect(await ask('ci', `GET /images/${earlier}/json`)).toMatch(/^200/);
     expect(await update(`wiki:1@${earlier}`)).toMatch(/^200/);
+  });
+
+  it('keeps an image that its service has named by id', async () => {
+    const earlier = idIn(await build('root', 'FROM scratch\nENV BLOG=1', 't=blog:1'));
+    expect(await createService('ci', 'shop_blog', `blog:1@${earlier}`)).toMatch(/^201/);
+    await build('root', 'FROM scratch\nENV BLOG=2', 't=blog:1');
+    expect(await ask('ci', `GET /images/${earlier}/json`)).toMatch(/^200/);
+    expect(await ask('previews', `GET /images/${earlier}/json`)).toContain('Only an admin');
   });
 
   it('pulls and runs a public image, and ships a large folder', async () => {

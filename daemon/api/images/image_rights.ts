@@ -23,6 +23,7 @@ import {
 import { coversStack, type Grant } from '../../../shared/model/access.ts';
 import type { ContainerSpec } from '../../../shared/model/container.ts';
 import { STACK_LABEL } from '../../../shared/model/dependency.ts';
+import { versionsOf } from '../../../shared/model/rollout.ts';
 import { once } from '../../../shared/once.ts';
 import type { CallContext } from '../../../shared/protocol/peer.ts';
 import type { ImageStore, LocalImage } from '../../../worker/image/api.ts';
@@ -52,11 +53,11 @@ export class ImageRights {
       this.backend.node.control(),
       { filters: {}, status: false },
       ownCall(this.signal),
-      ({ service: { spec, previousSpec } }) => ({
+      ({ service: { id, spec } }) => ({
+        id,
         name: spec.name,
         stack: spec.labels[STACK_LABEL] ?? '',
         images: namesIn(spec.task.container).flatMap((one) => parseNameIfValid(one) ?? []),
-        pinnedIds: [spec, previousSpec].flatMap((one) => one?.task.container.imagePin?.id ?? []),
       }),
     ),
   );
@@ -157,20 +158,27 @@ export class ImageRights {
     return claims.some(({ pin }) => pin.id === name.digest);
   }
 
-  /** Only skein writes a pin. `service rollback` gives the grant that image too. */
-  private async isPinnedInOwnStack(id: string): Promise<boolean> {
-    return (await this.services()).some(
-      ({ stack, pinnedIds }) => coversStack(this.grant.spec, stack) && pinnedIds.includes(id),
-    );
+  /** `service rollback --to` gives the grant such an image too. A list of services lacks their history. */
+  private async isInOwnHistory(imageId: string): Promise<boolean> {
+    const control = this.backend.node.control();
+    const own = (await this.services()).filter(({ stack }) => coversStack(this.grant.spec, stack));
+    for (const { id } of own) {
+      const service = await control.getService({ ref: id, insertDefaults: false }, ownCall(this.signal));
+      if (versionsOf(service).some(({ task }) => idOf(task.container) === imageId)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private async checkIdElsewhere(name: Reference): Promise<void> {
-    if (await this.isPinnedInOwnStack(name.digest)) {
-      return;
-    }
     const asked = { id: name.digest, likeness: '', architecture: '', origin: 'made', names: [] } as const;
     const verdicts = await this.backend.clusterImages.leader.review([asked], this.signal);
-    if (verdicts.get(name.digest)?.isElsewhere === true && !(await this.hasThatId(name))) {
+    if (
+      verdicts.get(name.digest)?.isElsewhere === true &&
+      !(await this.hasThatId(name)) &&
+      !(await this.isInOwnHistory(name.digest))
+    ) {
       throw this.closed(`${name.digest} is the id of an image with another name`);
     }
   }
@@ -178,8 +186,8 @@ export class ImageRights {
   private async checkImage({ id, repoTags, repoDigests }: LocalImage): Promise<void> {
     const names = [...repoTags, ...repoDigests].map(parseName);
     const owners = await Promise.all(names.map((name) => this.ownerOf(name)));
-    if (names.length === 0 && !(await this.isPinnedInOwnStack(id))) {
-      throw this.closed(`image ${id} has no name, so it may be another stack's`);
+    if (names.length === 0 && !(await this.isInOwnHistory(id))) {
+      throw this.closed(`image ${id} has no name, so it may be another stack's. Only an admin can use it`);
     }
     // Its registry would give it to others too. And so a further name closes no public image for everybody else.
     const isPulled =
@@ -249,6 +257,10 @@ export function imageRights(backend: ImageRightsBackend, context: CallContext): 
 
 function isOwnPlatform(platform: string): boolean {
   return platform === '' || isLocal(parsePlatform(platform));
+}
+
+function idOf({ image, imagePin }: ContainerSpec): string | undefined {
+  return imagePin?.id ?? parseNameIfValid(image)?.digest;
 }
 
 function namesIn({ image, mounts }: ContainerSpec): readonly string[] {
