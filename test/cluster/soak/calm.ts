@@ -84,9 +84,11 @@ async function followDoctor(world: World): Promise<Sight> {
       (finding) => !isBlocked(finding) && (isOld(finding) || (!hasMend(finding) && isCalm(sight))),
     );
     if (next !== undefined && followed.size < MAX_ADVICE) {
-      const mayFail = !putOff.has(keyOf(next)) && criticalOf(sight).some((one) => one !== next);
-      const hasWorked = await followAdvice(world, next, mayFail);
-      (hasWorked || !mayFail ? followed : putOff).add(keyOf(next));
+      const hasOther = (seen: Sight) => criticalOf(seen).some((one) => keyOf(one) !== keyOf(next));
+      // The other fault may show only while the advice runs.
+      const mayFail = async () =>
+        !putOff.has(keyOf(next)) && (hasOther(sight) || hasOther(await look(world)));
+      ((await followAdvice(world, next, mayFail)) ? followed : putOff).add(keyOf(next));
       progressMs = Date.now();
     } else if ((isCalm(sight) && !fresh.some(hasMend)) || Date.now() - progressMs > limitOf(sight)) {
       return sight;

@@ -46,10 +46,15 @@ export function identityOf({ Kind, Title }: FindingJson): string {
 }
 
 /**
- * Runs the finding's commands up to the first that changes something. Answers whether that has worked.
- * @param mayFail true if another fault may stand in the way
+ * Runs the finding's commands up to the first that changes something.
+ * @param mayFail answers after a failure whether another fault may have stood in the way
+ * @returns false if it has failed so, and deserves another try
  */
-export async function followAdvice(world: World, finding: FindingJson, mayFail: boolean): Promise<boolean> {
+export async function followAdvice(
+  world: World,
+  finding: FindingJson,
+  mayFail: () => Promise<boolean>,
+): Promise<boolean> {
   const { transcript } = world;
   const [mend, other] = mendsOf(finding);
   transcript.note(`the doctor says: ${finding.Severity}, ${finding.Title}\n${finding.Problem}`);
@@ -68,13 +73,15 @@ export async function followAdvice(world: World, finding: FindingJson, mayFail: 
         ),
       );
     }
-    return true;
   } catch (error) {
-    if (!mayFail && !(await hasShownDamage(world, finding, error))) {
+    if (await mayFail()) {
+      return false;
+    }
+    if (!(await hasShownDamage(world, finding, error))) {
       transcript.complain('advice', `for "${finding.Title}": ${errorMessage(error)}`);
     }
-    return false;
   }
+  return true;
 }
 
 /** An advised backup may be the first to see that the repository is damaged. The finding about that has its own advice. */
