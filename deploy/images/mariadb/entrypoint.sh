@@ -7,6 +7,8 @@ set -e
 data=/var/lib/mysql
 # Small files keep moves and backups short.
 options="--datadir=$data --innodb-log-file-size=4M --innodb-buffer-pool-size=16M"
+# A full disk can leave tc.log without its header, and MariaDB then never starts. So each container gets a new one.
+options="$options --log-tc=/tmp/tc.log"
 if [ "$(id -u)" = 0 ]; then
   [ -z "$MARIADB_PASSWORD_FILE" ] || MARIADB_PASSWORD=$(cat "$MARIADB_PASSWORD_FILE")
   export MARIADB_PASSWORD
