@@ -2,15 +2,18 @@
 import { namesText } from '../../shared/formats/amount_text.ts';
 import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
-import { readBackups } from '../../worker/backup/catalog.ts';
+import { readBackups, seriesOf } from '../../worker/backup/catalog.ts';
 import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
 import { despiteStaleLocks } from './locks.ts';
 import { contentsOf, openKnown } from './repository.ts';
-import type { Run } from './run.ts';
+import { type Run, workOf } from './run.ts';
 import { otherSeriesOf, withoutRivals } from './series.ts';
+
+/** Each is a run of restic. */
+const MAX_JUDGED_LEFTOVERS = 200;
 
 /** After a complete backup. */
 export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
@@ -52,8 +55,7 @@ export async function forgetNamed(
       : [];
   const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
   try {
-    // restic prunes nothing while a first pass of a damaged backup is left.
-    await remove(run, [...heldOnlyBy(all, named), ...unheld(snapshots, backups.series)]);
+    await remove(run, [...heldOnlyBy(all, named), ...(await leftovers(run, snapshots))]);
   } finally {
     // A removal that fails half way has changed the repository too.
     const contents = contentsOf(
@@ -67,6 +69,26 @@ export async function forgetNamed(
   for (const source of [...gone, ...named.map(sourceText)]) {
     run.tell({ Note: `Forgot backup ${source}` });
   }
+}
+
+/**
+ * restic prunes nothing while a damaged snapshot is left, even one that belongs to no backup.
+ * A sound one of another series stays, because a living cluster may be in the middle of that backup.
+ */
+async function leftovers(run: Run, snapshots: readonly Snapshot[]): Promise<readonly string[]> {
+  const { restic, backups, signal } = run;
+  const loose = unheld(snapshots);
+  const ids = loose.filter((one) => seriesOf(one) === backups.series).map(({ id }) => id);
+  const others = backups.check?.damagedBackups.length
+    ? loose.filter((one) => seriesOf(one) !== backups.series)
+    : [];
+  const work = workOf(run, 'looking for damaged snapshots');
+  for (const { id } of others.slice(0, MAX_JUDGED_LEFTOVERS)) {
+    if (!(await restic.whenUnlocked(work, () => restic.isWhole([id], signal)))) {
+      ids.push(id);
+    }
+  }
+  return ids;
 }
 
 /** It does not wait for a living restic, because the next backup tries again. */

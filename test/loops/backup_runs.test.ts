@@ -30,7 +30,7 @@ import { Fields } from '../../shared/json_fields.ts';
 import { NEW_BACKUP, type RestoreDetails } from '../../shared/model/volumes/backup_work.ts';
 import type { RepositoryContents, RestoreWish } from '../../shared/protocol/backup.ts';
 import { systemRandom } from '../../shared/random.ts';
-import { partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
+import { draftTags, partOf, partTags, readBackups } from '../../worker/backup/catalog.ts';
 import { backupFailed, repositoryLocked } from '../../worker/backup/errors.ts';
 import type { SaveOrder } from '../../worker/backup/node_backups.ts';
 import type { Restic, Snapshot } from '../../worker/backup/restic.ts';
@@ -434,6 +434,23 @@ it('a damaged repository is critical until a backup has saved all anew, and no d
   expect(findings()).toEqual([`warning backup-damaged: skein backup forget ${damaged.join(' ')}`]);
 
   await forgetNamed(runOn(leaderId), { forgets: damaged, phase: 'tidying' });
+  expect(findings()).toEqual([]);
+});
+
+it('with the damaged backups go the damaged leftovers of a former series, which would block each prune', async () => {
+  await backUp();
+  const [leftover, ofStranger] = [add(draftTags('former')), add(['laptop'])];
+  during.check.mockReturnValue([BLOB_LOST]);
+  lacking = snapshots.map(({ id }) => id);
+  const sound = add(draftTags('living'));
+  await expect(backUp()).rejects.toThrow('damaged');
+  await backUp();
+  const [damaged = ''] = /forget (.*)/.exec(findings()[0] ?? '')?.slice(1) ?? [];
+
+  await forgetNamed(runOn(leaderId), { forgets: damaged.split(' '), phase: 'tidying' });
+
+  const left = snapshots.map(({ id }) => id);
+  expect([leftover, ofStranger, sound].filter((id) => left.includes(id))).toEqual([ofStranger, sound]);
   expect(findings()).toEqual([]);
 });
 

@@ -145,10 +145,10 @@ export function heldOnlyBy(all: readonly Backup[], forgotten: readonly Backup[])
   return [...snapshotsOf(forgotten)].filter((id) => !needed.has(id));
 }
 
-/** The first passes, and the parts of backups that were cut off. */
-export function unheld(snapshots: readonly Snapshot[], series: string): readonly string[] {
+/** The first passes, and the parts of backups that were cut off. A snapshot without a series is not skein's. */
+export function unheld(snapshots: readonly Snapshot[]): readonly Snapshot[] {
   const held = snapshotsOf(readBackups(snapshots));
-  return snapshots.filter((one) => seriesOf(one) === series && !held.has(one.id)).map(({ id }) => id);
+  return snapshots.filter((one) => seriesOf(one) !== '' && !held.has(one.id));
 }
 
 /** As in restic, only periods that have a backup count. So a long outage removes nothing. */
