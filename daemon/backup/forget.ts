@@ -1,9 +1,9 @@
 // Removes backups from the repository: those that have expired, and those that a person names.
-import { namesText } from '../../shared/formats/amount_text.ts';
+import { counted, namesText } from '../../shared/formats/amount_text.ts';
 import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups, seriesOf } from '../../worker/backup/catalog.ts';
-import { backupFailed } from '../../worker/backup/errors.ts';
+import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
@@ -54,8 +54,9 @@ export async function forgetNamed(
       ? forgets.filter((id) => !all.some(({ snapshotId }) => snapshotId.startsWith(id)))
       : [];
   const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
+  const leftovers = unheld(snapshots).filter((one) => seriesOf(one) === backups.series);
   try {
-    await remove(run, [...heldOnlyBy(all, named), ...(await leftovers(run, snapshots))]);
+    await remove(run, [...heldOnlyBy(all, named), ...leftovers.map(({ id }) => id)]);
   } finally {
     // A removal that fails half way has changed the repository too.
     const contents = contentsOf(
@@ -71,33 +72,50 @@ export async function forgetNamed(
   }
 }
 
-/**
- * restic prunes nothing while a damaged snapshot is left, even one that belongs to no backup.
- * A sound one of another series stays, because a living cluster may be in the middle of that backup.
- */
-async function leftovers(run: Run, snapshots: readonly Snapshot[]): Promise<readonly string[]> {
-  const { restic, backups, signal } = run;
-  const loose = unheld(snapshots);
-  const ids = loose.filter((one) => seriesOf(one) === backups.series).map(({ id }) => id);
-  const others = backups.check?.damagedBackups.length
-    ? loose.filter((one) => seriesOf(one) !== backups.series)
-    : [];
-  const work = workOf(run, 'looking for damaged snapshots');
-  for (const { id } of others.slice(0, MAX_JUDGED_LEFTOVERS)) {
-    if (!(await restic.whenUnlocked(work, () => restic.isWhole([id], signal)))) {
-      ids.push(id);
-    }
-  }
-  return ids;
-}
-
 /** It does not wait for a living restic, because the next backup tries again. */
 async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
   const { restic, signal } = run;
+  const forget = (ids: readonly string[]) =>
+    despiteStaleLocks(run, 'removing old backups', () => restic.forget(ids, signal), []);
   if (snapshotIds.length === 0) {
     return;
   }
   await run.write({ kind: 'forgetting' });
   run.tell({ Progress: 'removing old backups' });
-  await despiteStaleLocks(run, 'removing old backups', () => restic.forget(snapshotIds, signal), []);
+  try {
+    await forget(snapshotIds);
+  } catch (error) {
+    signal.throwIfAborted();
+    const damaged = hasCode(error, 'repository-locked')
+      ? []
+      : await damagedLeftovers(run, snapshotIds).catch(() => []);
+    if (damaged.length === 0) {
+      throw error;
+    }
+    await forget(damaged);
+    run.tell({
+      Note: `Removed ${counted(damaged.length, 'damaged part')} of backups that were never finished`,
+    });
+  }
+}
+
+/**
+ * restic prunes nothing while a damaged snapshot is left, even one that belongs to no backup.
+ * A sound one stays, because a living cluster may be in the middle of that backup.
+ * @param forgotten while one of these is left, the removal has failed for another reason
+ */
+async function damagedLeftovers(run: Run, forgotten: readonly string[]): Promise<readonly string[]> {
+  const { restic, signal } = run;
+  const snapshots = await restic.snapshots(signal);
+  if (snapshots.some(({ id }) => forgotten.includes(id))) {
+    return [];
+  }
+  const work = workOf(run, 'looking for damaged snapshots');
+  const damaged: string[] = [];
+  for (const { id } of unheld(snapshots).slice(0, MAX_JUDGED_LEFTOVERS)) {
+    if (!(await restic.whenUnlocked(work, () => restic.isWhole([id], signal)))) {
+      damaged.push(id);
+    }
+  }
+  return damaged;
 }

@@ -54,6 +54,7 @@ const during = {
   order: vi.fn(),
   state: vi.fn(),
   forget: vi.fn(),
+  prune: vi.fn(),
   check: vi.fn(),
   rebuild: vi.fn(),
   keys: vi.fn(),
@@ -84,6 +85,7 @@ const restic: Partial<Restic> = {
   forget: async (ids) => {
     during.forget();
     snapshots = snapshots.filter(({ id }) => !ids.includes(id));
+    during.prune();
   },
 };
 
@@ -437,11 +439,44 @@ it('a damaged repository is critical until a backup has saved all anew, and no d
   expect(findings()).toEqual([]);
 });
 
+function pruneOnlyWhole(): void {
+  during.prune.mockImplementation(() => {
+    if (snapshots.some(({ id }) => lacking.includes(id))) {
+      throw backupFailed('packs from index missing in repo');
+    }
+  });
+}
+
+it('a damaged leftover of a former series goes at the next backup, even if no backup is damaged', async () => {
+  await backUp();
+  const [leftover, sound] = [add(draftTags('former')), add(draftTags('living'))];
+  lacking = [leftover];
+  during.check.mockReturnValue([BLOB_LOST]);
+  pruneOnlyWhole();
+
+  await backUp();
+
+  expect([leftover, sound].filter((id) => snapshots.some((one) => one.id === id))).toEqual([sound]);
+  expect(status().Cluster).toMatchObject({ Error: '', PruneError: '' });
+});
+
+it('a damaged snapshot of another program stays, and the failed prune is told', async () => {
+  await backUp();
+  lacking = [add(['laptop'])];
+  pruneOnlyWhole();
+
+  await backUp();
+
+  expect(snapshots.map(({ id }) => id)).toContain(lacking[0]);
+  expect(status().Cluster?.PruneError).toContain('packs from index missing');
+});
+
 it('with the damaged backups go the damaged leftovers of a former series, which would block each prune', async () => {
   await backUp();
-  const [leftover, ofStranger] = [add(draftTags('former')), add(['laptop'])];
+  const leftover = add(draftTags('former'));
   during.check.mockReturnValue([BLOB_LOST]);
   lacking = snapshots.map(({ id }) => id);
+  pruneOnlyWhole();
   const sound = add(draftTags('living'));
   await expect(backUp()).rejects.toThrow('damaged');
   await backUp();
@@ -450,7 +485,7 @@ it('with the damaged backups go the damaged leftovers of a former series, which 
   await forgetNamed(runOn(leaderId), { forgets: damaged.split(' '), phase: 'tidying' });
 
   const left = snapshots.map(({ id }) => id);
-  expect([leftover, ofStranger, sound].filter((id) => left.includes(id))).toEqual([ofStranger, sound]);
+  expect([leftover, sound].filter((id) => left.includes(id))).toEqual([sound]);
   expect(findings()).toEqual([]);
 });
 
