@@ -163,8 +163,14 @@ export class ImageRights {
     const control = this.backend.node.control();
     const own = (await this.services()).filter(({ stack }) => coversStack(this.grant.spec, stack));
     for (const { id } of own) {
-      const service = await control.getService({ ref: id, insertDefaults: false }, ownCall(this.signal));
-      if (versionsOf(service).some(({ task }) => idOf(task.container) === imageId)) {
+      const service = await control
+        .getService({ ref: id, insertDefaults: false }, ownCall(this.signal))
+        .catch((error: unknown) => {
+          if (!(error instanceof SkeinError && error.kind === 'not-found')) {
+            throw error;
+          }
+        });
+      if (service && versionsOf(service).some(({ task }) => idOf(task.container) === imageId)) {
         return true;
       }
     }
