@@ -1,4 +1,5 @@
 // A swarm on the lab: raised for one test file, ended after it, with the daemons' logs shown at a failure.
+import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { errorMessage } from '../../../shared/errors.ts';
 import { run } from './command.ts';
@@ -13,6 +14,7 @@ import {
   labName,
   logOf,
   projectRoot,
+  runDirectoryOf,
   socketOf,
 } from './lab.ts';
 
@@ -183,23 +185,28 @@ export class Cluster {
     for (const host of this.hosts) {
       const lines = (await logOf(host)).slice(-SHOWN_LOG_LINES);
       process.stderr.write(`--- ${host}: last lines of skeind.log\n${lines.join('\n')}\n`);
-      if (isMachine(host)) {
-        process.stderr.write(`--- ${host}: the machine\n${await stateOfMachine(host)}\n`);
-      }
+    }
+    // Last, because a long output is often cut to its end.
+    for (const host of this.hosts.filter(isMachine)) {
+      process.stderr.write(`--- ${host}: the machine\n${await stateOfMachine(host)}\n`);
     }
   }
 }
 
-/** Says whether the host's daemon runs, how much memory is free, and the kernel's last messages. */
+/** Says whether the host's daemon runs, how much memory is free, what hangs, and the kernel's last messages. */
 async function stateOfMachine(host: Host): Promise<string> {
   const line = [
     'if [ -d "/proc/$(cat /run/skein/skeind.pid)" ]; then echo skeind lives; else echo skeind is gone; fi',
     'grep MemAvailable /proc/meminfo',
+    'for one in $(grep -l "^State:.D" /proc/[0-9]*/status); do cat "${one%/*}/comm"; head -n 4 "${one%/*}/stack"; done',
     'dmesg | tail -n 8',
   ].join('; ');
   return await lab.exec(host, ['sh', '-c', line]).then(
     ({ stdout }) => stdout,
-    (error: unknown) => `no answer: ${errorMessage(error)}`,
+    async (error: unknown) => {
+      const panic = await readFile(`${runDirectoryOf(host)}/console.log`, 'utf8').catch(errorMessage);
+      return `no answer: ${errorMessage(error)}\n${panic.split('\n').slice(-SHOWN_LOG_LINES).join('\n')}`;
+    },
   );
 }
 

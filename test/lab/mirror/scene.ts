@@ -13,8 +13,8 @@ import { Writers } from './writers.ts';
 
 /** Made by deploy/ready-postgres-image.sh. */
 const IMAGE_FILE = '/var/cache/skein-test/ready-postgres.tar';
-/** For emulated machines on busy processors. */
-export const WAIT_MS = 200_000;
+/** `eventually` waits six times as long on machines. That must end before the test does, or nothing says what was awaited. */
+export const WAIT_MS = 120_000;
 /** A question costs a machine much of its time. */
 const REST_MS = 700;
 export const canMirror = existsSync(IMAGE_FILE) && spawnSync('psql', ['--version']).status === 0;
