@@ -198,7 +198,7 @@ async function stateOfMachine(host: Host): Promise<string> {
   const line = [
     'if [ -d "/proc/$(cat /run/skein/skeind.pid)" ]; then echo skeind lives; else echo skeind is gone; fi',
     'grep MemAvailable /proc/meminfo',
-    'for one in $(grep -l "^State:.D" /proc/[0-9]*/status); do cat "${one%/*}/comm"; head -n 4 "${one%/*}/stack"; done',
+    'for one in $(grep -l "^State:.D" /proc/[0-9]*/status | cut -d/ -f3); do head -qn 4 /proc/$one/comm /proc/$one/stack; done',
     'dmesg | tail -n 8',
   ].join('; ');
   return await lab.exec(host, ['sh', '-c', line]).then(
