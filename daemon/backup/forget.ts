@@ -1,19 +1,16 @@
 // Removes backups from the repository: those that have expired, and those that a person names.
-import { counted, namesText } from '../../shared/formats/amount_text.ts';
+import { namesText } from '../../shared/formats/amount_text.ts';
 import type { BackupDetails } from '../../shared/model/volumes/backup_work.ts';
 import { dataText } from '../../shared/model/volumes/volume.ts';
 import { readBackups, seriesOf } from '../../worker/backup/catalog.ts';
-import { backupFailed, hasCode } from '../../worker/backup/errors.ts';
+import { backupFailed } from '../../worker/backup/errors.ts';
 import type { Snapshot } from '../../worker/backup/restic.ts';
 import { expired, heldOnlyBy, lastOfEarlierGenerations, unheld } from '../../worker/backup/retention.ts';
 import { idOf, namedBackup, sourceText, timeOf } from './choose.ts';
-import { despiteStaleLocks } from './locks.ts';
+import { prune, withoutWaiting } from './prune.ts';
 import { contentsOf, openKnown } from './repository.ts';
-import { type Run, workOf } from './run.ts';
+import type { Run } from './run.ts';
 import { otherSeriesOf, withoutRivals } from './series.ts';
-
-/** Each is a run of restic. */
-const MAX_JUDGED_LEFTOVERS = 200;
 
 /** After a complete backup. */
 export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
@@ -55,8 +52,9 @@ export async function forgetNamed(
       : [];
   const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
   const leftovers = unheld(snapshots).filter((one) => seriesOf(one) === backups.series);
+  const notes = [...gone, ...named.map(sourceText)].map((source) => `Forgot backup ${source}`);
   try {
-    await remove(run, [...heldOnlyBy(all, named), ...leftovers.map(({ id }) => id)]);
+    await remove(run, [...heldOnlyBy(all, named), ...leftovers.map(({ id }) => id)], notes);
   } finally {
     // A removal that fails half way has changed the repository too.
     const contents = contentsOf(
@@ -67,55 +65,24 @@ export async function forgetNamed(
     );
     await run.write({ kind: 'change', change: { kind: 'contents', contents } });
   }
-  for (const source of [...gone, ...named.map(sourceText)]) {
-    run.tell({ Note: `Forgot backup ${source}` });
-  }
 }
 
-/** It does not wait for a living restic, because the next backup tries again. */
-async function remove(run: Run, snapshotIds: readonly string[]): Promise<void> {
-  const { restic, signal } = run;
-  const forget = (ids: readonly string[]) =>
-    despiteStaleLocks(run, 'removing old backups', () => restic.forget(ids, signal), []);
-  if (snapshotIds.length === 0) {
-    return;
+/** @param notes told as soon as the snapshots are gone, because the prune may still fail */
+async function remove(
+  run: Run,
+  snapshotIds: readonly string[],
+  notes: readonly string[] = [],
+): Promise<void> {
+  const hasAny = snapshotIds.length > 0;
+  if (hasAny) {
+    await run.write({ kind: 'forgetting' });
+    run.tell({ Progress: 'removing old backups' });
+    await withoutWaiting(run, () => run.restic.forget(snapshotIds, run.signal));
   }
-  await run.write({ kind: 'forgetting' });
-  run.tell({ Progress: 'removing old backups' });
-  try {
-    await forget(snapshotIds);
-  } catch (error) {
-    signal.throwIfAborted();
-    const damaged = hasCode(error, 'repository-locked')
-      ? []
-      : await damagedLeftovers(run, snapshotIds).catch(() => []);
-    if (damaged.length === 0) {
-      throw error;
-    }
-    await forget(damaged);
-    run.tell({
-      Note: `Removed ${counted(damaged.length, 'damaged part')} of backups that were never finished`,
-    });
+  for (const Note of notes) {
+    run.tell({ Note });
   }
-}
-
-/**
- * restic prunes nothing while a damaged snapshot is left, even one that belongs to no backup.
- * A sound one stays, because a living cluster may be in the middle of that backup.
- * @param forgotten while one of these is left, the removal has failed for another reason
- */
-async function damagedLeftovers(run: Run, forgotten: readonly string[]): Promise<readonly string[]> {
-  const { restic, signal } = run;
-  const snapshots = await restic.snapshots(signal);
-  if (snapshots.some(({ id }) => forgotten.includes(id))) {
-    return [];
+  if (hasAny) {
+    await prune(run);
   }
-  const work = workOf(run, 'looking for damaged snapshots');
-  const damaged: string[] = [];
-  for (const { id } of unheld(snapshots).slice(0, MAX_JUDGED_LEFTOVERS)) {
-    if (!(await restic.whenUnlocked(work, () => restic.isWhole([id], signal)))) {
-      damaged.push(id);
-    }
-  }
-  return damaged;
 }

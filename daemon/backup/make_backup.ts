@@ -80,7 +80,7 @@ export async function makeBackup(run: Run, details: BackupDetails): Promise<Back
     run.signal.throwIfAborted();
     const report = { startedAt: backup.time, error: '', pruneError: readableMessage(cause), data: [] };
     return run.write({ kind: 'record', report, failure }, [
-      `Old backups were not removed: ${report.pruneError}`,
+      `Old backups still take room: ${report.pruneError}`,
     ]);
   });
   return backup;

@@ -136,7 +136,8 @@ async function findDamage(run: Run, subsets: readonly string[]): Promise<readonl
   return found;
 }
 
-async function damagedAmong(run: Run, backups: readonly Backup[]): Promise<readonly string[]> {
+/** @returns their ids */
+export async function damagedAmong(run: Run, backups: readonly Backup[]): Promise<readonly string[]> {
   const { restic, signal } = run;
   const work = workOf(run, 'looking for damaged backups');
   const damaged: string[] = [];

@@ -102,7 +102,7 @@ export function* checkBackups(status: BackupStatus, now: number): Generator<Find
     );
   }
   if (Cluster.PruneError !== '') {
-    yield finding('backup-failed', 'note', `Old backups were not removed: ${Cluster.PruneError}`, 'ls');
+    yield finding('backup-failed', 'note', `Old backups still take room: ${Cluster.PruneError}`, 'ls');
   }
 }
 

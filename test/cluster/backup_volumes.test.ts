@@ -128,7 +128,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     keepWriting();
     expect(await skein('h1', 'backup now')).toContain('`skein backup set --append-only`');
     await skein('h1', 'backup set --append-only');
-    expect(await skein('h1', 'backup now')).not.toContain('not removed');
+    expect(await skein('h1', 'backup now')).not.toContain('still take room');
     expect(await states()).toBe('complete\ncomplete\n');
     await skein('h1', `${SET} --append-only=false rest:http://${clientAddress}:8000/kept`);
     await skein('h1', 'backup forget', ...(await skein('h1', 'backup ls -q')).trim().split('\n'));

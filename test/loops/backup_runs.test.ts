@@ -55,6 +55,7 @@ const during = {
   state: vi.fn(),
   forget: vi.fn(),
   prune: vi.fn(),
+  tell: vi.fn(),
   check: vi.fn(),
   rebuild: vi.fn(),
   keys: vi.fn(),
@@ -80,13 +81,14 @@ const restic: Partial<Restic> = {
   },
   read: (id, _file, _signal, use) => use(Readable.from([id])),
   check: async (subset) => during.check(subset) ?? [],
-  isWhole: async (ids) => !ids.some((id) => lacking.includes(id)),
+  isWhole: async (ids) =>
+    !(ids.length > 0 ? ids : snapshots.map(({ id }) => id)).some((id) => lacking.includes(id)),
   rebuildIndex: async () => during.rebuild(),
   forget: async (ids) => {
     during.forget();
     snapshots = snapshots.filter(({ id }) => !ids.includes(id));
-    during.prune();
   },
+  prune: async () => during.prune(),
 };
 
 function save(order: SaveOrder) {
@@ -131,7 +133,7 @@ function runOn(raftId: number): Run {
   };
   return {
     ...CONTEXT,
-    ...requestJournal(manager, { signal: CONTEXT.signal, tell: vi.fn() }),
+    ...requestJournal(manager, { signal: CONTEXT.signal, tell: vi.fn((line) => during.tell(line)) }),
     clock,
     node,
     restic,
@@ -460,15 +462,34 @@ it('a damaged leftover of a former series goes at the next backup, even if no ba
   expect(status().Cluster).toMatchObject({ Error: '', PruneError: '' });
 });
 
-it('a damaged snapshot of another program stays, and the failed prune is told', async () => {
+it('a damaged snapshot of another program stays and is named, and a leftover beside it goes with a word', async () => {
   await backUp();
-  lacking = [add(['laptop'])];
+  lacking = [add(['laptop']), add(draftTags('former'))];
   pruneOnlyWhole();
 
   await backUp();
 
-  expect(snapshots.map(({ id }) => id)).toContain(lacking[0]);
-  expect(status().Cluster?.PruneError).toContain('packs from index missing');
+  expect(lacking.filter((id) => snapshots.some((one) => one.id === id))).toEqual([lacking[0]]);
+  expect(status().Cluster?.PruneError).toMatch(
+    new RegExp(`forgotten: snapshot ${lacking[0]} of another program$`),
+  );
+  expect(during.tell).toHaveBeenCalledWith({ Note: 'Removed 1 damaged part of unfinished backups' });
+});
+
+it('a backup that is forgotten is told so, although another damaged one blocks the prune', async () => {
+  await set({ Keep: 3 });
+  const [first, second] = [await backUp(), await backUp()];
+  lacking = [second.snapshotId];
+  pruneOnlyWhole();
+
+  await expect(
+    forgetNamed(runOn(leaderId), { forgets: [first.snapshotId], phase: 'tidying' }),
+  ).rejects.toThrow(`forgotten: backup ${second.snapshotId}`);
+
+  expect(kept()).toEqual([second]);
+  expect(during.tell).toHaveBeenCalledWith({
+    Note: expect.stringContaining(`Forgot backup ${first.snapshotId}`),
+  });
 });
 
 it('with the damaged backups go the damaged leftovers of a former series, which would block each prune', async () => {

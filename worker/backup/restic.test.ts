@@ -99,7 +99,7 @@ describe.each(PROGRAMS)('%s', (program = '') => {
     expect(restored.sort()).toEqual(['cache', 'kept', 'repository']);
   });
 
-  it('names an append-only server, and does not prune there', async () => {
+  it('names an append-only server, and adds no file there', async () => {
     const files = async () => (await readdir(repository(), { recursive: true })).sort();
     const ids = (await served().snapshots(signal)).map(({ id }) => id);
     const before = await files();
@@ -124,7 +124,9 @@ describe.each(PROGRAMS)('%s', (program = '') => {
     expect(await restic.check('100%', signal)).toMatchObject([{ kind: 'index' }]);
     await restic.rebuildIndex(signal);
     expect(await restic.isWhole([damaged], signal)).toBe(false);
+    expect(await restic.isWhole([], signal)).toBe(false);
     await restic.backup(source, [], work);
+    expect(await restic.isWhole([], signal)).toBe(true);
     expect(await restic.check('100%', signal)).toEqual([]);
   }, 120_000);
 

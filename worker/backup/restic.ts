@@ -160,13 +160,13 @@ export class Restic {
 
   /** restic 0.18 ends well if a server refuses to remove a snapshot. Its prune would then only add packs. */
   async forget(ids: readonly string[], signal: AbortSignal): Promise<void> {
-    if (ids.length === 0) {
-      return;
-    }
     for (let at = 0; at < ids.length; at += FORGOTTEN_AT_ONCE) {
       const some = ids.slice(at, at + FORGOTTEN_AT_ONCE);
       await this.run(['forget', '--quiet', '--', ...some], { signal, read: discard });
     }
+  }
+
+  async prune(signal: AbortSignal): Promise<void> {
     await this.run(['prune', '--quiet'], { signal, read: discard });
   }
 
@@ -179,7 +179,7 @@ export class Restic {
     return this.damageOf(['check', '--no-lock', '--quiet', ...read], signal);
   }
 
-  /** Whether the index has all data of these snapshots. */
+  /** Whether the index has all data of these snapshots. Without ids, of all. */
   async isWhole(ids: readonly string[], signal: AbortSignal): Promise<boolean> {
     return (await this.damageOf(['stats', '--quiet', '--mode=raw-data', '--', ...ids], signal)).length === 0;
   }

@@ -5,7 +5,7 @@ import type { Restic, Snapshot } from '../../../worker/backup/restic.ts';
 type Rows = ReadonlyMap<string, readonly number[]>;
 type Used = Pick<
   Restic,
-  'repositoryId' | 'keyIds' | 'snapshots' | 'whenUnlocked' | 'backup' | 'check' | 'forget'
+  'repositoryId' | 'keyIds' | 'snapshots' | 'whenUnlocked' | 'backup' | 'check' | 'forget' | 'prune'
 >;
 
 export class Repository {
@@ -20,6 +20,7 @@ export class Repository {
     whenUnlocked: (_work, work) => work(),
     backup: async (_source, tags) => this.save(tags, new Map()),
     check: async () => [],
+    prune: async () => undefined,
     forget: async (ids) => {
       for (const id of ids) {
         this.snapshots.delete(id);
