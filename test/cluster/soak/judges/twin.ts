@@ -1,6 +1,7 @@
 // In the end, the same files go onto an empty cluster. It must equal the one that has lived through the run.
 import { readdir } from 'node:fs/promises';
 import type { DomainList } from '../../../../shared/api/domain_list.ts';
+import { IMAGE_PATHS_LABEL } from '../../../../shared/api/stack_names.ts';
 import { errorMessage } from '../../../../shared/errors.ts';
 import { Engine, type ServiceJson, type TaskJson } from '../../support/engine.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -25,7 +26,7 @@ export async function judgeTwin(world: World): Promise<void> {
   await judgeHosts(world);
   transcript.note('the twin');
   await raiseStacks(world, projectRoot);
-  const twin = await describe(world);
+  const twin = (await describe(world)).filter((fact) => !isUnreadImage(fact, lived));
   const differences = [
     ...lived.filter((fact) => !twin.includes(fact)).map((fact) => `only the old cluster has ${fact}`),
     ...twin.filter((fact) => !lived.includes(fact)).map((fact) => `only the twin has ${fact}`),
@@ -33,6 +34,12 @@ export async function judgeTwin(world: World): Promise<void> {
   if (differences.length > 0) {
     transcript.complain('twin', differences.join('\n'));
   }
+}
+
+/** A deploy that cannot read an image stores no paths of it, and a later one without a change stores nothing. */
+function isUnreadImage(fact: string, lived: readonly string[]): boolean {
+  const [path = ''] = fact.split(' = ');
+  return path.endsWith(`.${IMAGE_PATHS_LABEL}`) && !lived.some((one) => one.startsWith(`${path} = `));
 }
 
 /** One line for each value of a spec, and for each route. */
