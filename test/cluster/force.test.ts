@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { useCluster } from './support/cluster.ts';
-import { drawn, Force, healNetwork, isLong, type Scenario } from './support/force.ts';
+import { drawn, Force, healNetwork, type Scenario } from './support/force.ts';
 import { type Host, lab } from './support/lab.ts';
 import { proveEnd } from './support/network_end.ts';
 import { managerPid, signal, skeinPids } from './support/processes.ts';
@@ -142,9 +142,9 @@ const SCENARIOS: readonly Scenario[] = [
 ];
 
 describe(`managers under force, load of seed ${SEED}`, () => {
-  beforeAll(() => force.prepare(), 60_000);
+  beforeAll(() => force.prepare());
 
-  test.each(drawn(SCENARIOS, SEED, 2))('$name', { timeout: isLong ? 240_000 : 120_000 }, async (scenario) => {
+  test.each(drawn(SCENARIOS, SEED, 2))('$name', async (scenario) => {
     const figures = await force.run(scenario, SEED);
     expect(figures.acknowledged).toBeGreaterThan(0);
     expect(figures.requests).toBeGreaterThan(0);

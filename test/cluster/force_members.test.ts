@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { join, token, useCluster } from './support/cluster.ts';
 import { messageOf, type NodeJson } from './support/engine.ts';
 import { eventually } from './support/eventually.ts';
-import { drawn, Force, healNetwork, isLong, refuseFailures, type Scenario } from './support/force.ts';
+import { drawn, Force, healNetwork, refuseFailures, type Scenario } from './support/force.ts';
 import { type Host, lab, stateOf, subnet } from './support/lab.ts';
 import type { Load } from './support/load.ts';
 import { measured } from './support/measures.ts';
@@ -149,11 +149,11 @@ const SCENARIOS: readonly Scenario[] = [
 ];
 
 describe(`managers come and go, load of seed ${SEED}`, () => {
-  beforeAll(() => force.prepare(), 60_000);
+  beforeAll(() => force.prepare());
 
   test.each([GROWTH, ...drawn(SCENARIOS, SEED, 1)])(
     '$name',
-    { timeout: isLong ? 240_000 : 120_000 },
+
     async (scenario) => {
       const figures = await force.run(scenario, SEED);
       // With two of five cut off, two writers of six wait for their answers in vain.
