@@ -29,7 +29,9 @@ export async function forgetExpired(run: Run, snapshots: readonly Snapshot[]): P
       Note: `Kept backup ${idOf(backup)} of ${timeOf(backup)}, the last one with earlier data of ${namesText(names)}. \`skein backup forget ${idOf(backup)}\` gives it up`,
     });
   }
-  await remove(run, expired(snapshots, { ...settings, series }));
+  if (await forget(run, expired(snapshots, { ...settings, series }))) {
+    await prune(run, { isAsked: false });
+  }
 }
 
 export async function forgetNamed(
@@ -52,9 +54,15 @@ export async function forgetNamed(
       : [];
   const named = [...new Set(forgets.filter((id) => !gone.includes(id)).map((id) => namedBackup(all, id)))];
   const leftovers = unheld(snapshots).filter((one) => seriesOf(one) === backups.series);
-  const notes = [...gone, ...named.map(sourceText)].map((source) => `Forgot backup ${source}`);
   try {
-    await remove(run, [...heldOnlyBy(all, named), ...leftovers.map(({ id }) => id)], notes);
+    const hasRoomToFree = await forget(run, [...heldOnlyBy(all, named), ...leftovers.map(({ id }) => id)]);
+    // Before the prune, which may fail.
+    for (const source of [...gone, ...named.map(sourceText)]) {
+      run.tell({ Note: `Forgot backup ${source}` });
+    }
+    if (hasRoomToFree) {
+      await prune(run, { isAsked: true });
+    }
   } finally {
     // A removal that fails half way has changed the repository too.
     const contents = contentsOf(
@@ -67,22 +75,13 @@ export async function forgetNamed(
   }
 }
 
-/** @param notes told as soon as the snapshots are gone, because the prune may still fail */
-async function remove(
-  run: Run,
-  snapshotIds: readonly string[],
-  notes: readonly string[] = [],
-): Promise<void> {
-  const hasAny = snapshotIds.length > 0;
-  if (hasAny) {
-    await run.write({ kind: 'forgetting' });
-    run.tell({ Progress: 'removing old backups' });
-    await withoutWaiting(run, () => run.restic.forget(snapshotIds, run.signal));
+/** @returns whether there is room to free */
+async function forget(run: Run, snapshotIds: readonly string[]): Promise<boolean> {
+  if (snapshotIds.length === 0) {
+    return false;
   }
-  for (const Note of notes) {
-    run.tell({ Note });
-  }
-  if (hasAny) {
-    await prune(run);
-  }
+  await run.write({ kind: 'forgetting' });
+  run.tell({ Progress: 'removing old backups' });
+  await withoutWaiting(run, () => run.restic.forget(snapshotIds, run.signal));
+  return true;
 }

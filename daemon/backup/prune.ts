@@ -17,7 +17,8 @@ export function withoutWaiting(run: Run, work: () => Promise<void>): Promise<voi
   return despiteStaleLocks(run, 'removing old backups', work, []);
 }
 
-export async function prune(run: Run): Promise<void> {
+/** @param isAsked by a person. Only then may damaged parts of unfinished backups go, which restic can still partly read */
+export async function prune(run: Run, { isAsked }: { readonly isAsked: boolean }): Promise<void> {
   const { restic, signal } = run;
   const once = () => withoutWaiting(run, () => restic.prune(signal));
   try {
@@ -27,17 +28,17 @@ export async function prune(run: Run): Promise<void> {
     if (hasCode(error, 'repository-locked') || (await restic.isWhole([], signal).catch(() => true))) {
       throw error;
     }
-    await clearDamaged(run, await restic.snapshots(signal));
+    await clearDamaged(run, await restic.snapshots(signal), isAsked);
     await once();
   }
 }
 
-/** Removes the damaged snapshots that nobody can need. @throws SkeinError `backup-failed`, which names the others */
-async function clearDamaged(run: Run, snapshots: readonly Snapshot[]): Promise<void> {
+/** @throws SkeinError `backup-failed`, which names the damaged snapshots that stay */
+async function clearDamaged(run: Run, snapshots: readonly Snapshot[], isAsked: boolean): Promise<void> {
   const { restic, signal } = run;
   // A sound one stays, because a living cluster may be in the middle of that backup.
   const leftovers = await damagedOf(run, unheld(snapshots));
-  if (leftovers.length > 0) {
+  if (isAsked && leftovers.length > 0) {
     await withoutWaiting(run, () => restic.forget(leftovers, signal));
     run.tell({ Note: `Removed ${counted(leftovers.length, 'damaged part')} of unfinished backups` });
   }
@@ -51,6 +52,9 @@ async function clearDamaged(run: Run, snapshots: readonly Snapshot[]): Promise<v
   );
   const names = [
     ...backups.map((id) => `backup ${id}`),
+    ...(isAsked ? [] : leftovers).map(
+      (id) => `snapshot ${id.slice(0, SHORT_ID_LENGTH)} of an unfinished backup`,
+    ),
     ...strangers.map((id) => `snapshot ${id.slice(0, SHORT_ID_LENGTH)} of another program`),
   ];
   if (names.length > 0) {

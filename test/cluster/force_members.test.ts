@@ -151,16 +151,12 @@ const SCENARIOS: readonly Scenario[] = [
 describe(`managers come and go, load of seed ${SEED}`, () => {
   beforeAll(() => force.prepare());
 
-  test.each([GROWTH, ...drawn(SCENARIOS, SEED, 1)])(
-    '$name',
-
-    async (scenario) => {
-      const figures = await force.run(scenario, SEED);
-      // With two of five cut off, two writers of six wait for their answers in vain.
-      expect(figures.acknowledged).toBeGreaterThan(0);
-      expect(figures.requests).toBeGreaterThan(0);
-    },
-  );
+  test.each([GROWTH, ...drawn(SCENARIOS, SEED, 1)])('$name', async (scenario) => {
+    const figures = await force.run(scenario, SEED);
+    // With two of five cut off, two writers of six wait for their answers in vain.
+    expect(figures.acknowledged).toBeGreaterThan(0);
+    expect(figures.requests).toBeGreaterThan(0);
+  });
 });
 
 interface SwarmJson {

@@ -449,7 +449,7 @@ function pruneOnlyWhole(): void {
   });
 }
 
-it('a damaged leftover of a former series goes at the next backup, even if no backup is damaged', async () => {
+it('a backup names a damaged leftover of a former series, and removes none', async () => {
   await backUp();
   const [leftover, sound] = [add(draftTags('former')), add(draftTags('living'))];
   lacking = [leftover];
@@ -458,21 +458,20 @@ it('a damaged leftover of a former series goes at the next backup, even if no ba
 
   await backUp();
 
-  expect([leftover, sound].filter((id) => snapshots.some((one) => one.id === id))).toEqual([sound]);
-  expect(status().Cluster).toMatchObject({ Error: '', PruneError: '' });
+  expect([leftover, sound].filter((id) => snapshots.some((one) => one.id === id))).toEqual([leftover, sound]);
+  expect(status().Cluster?.PruneError).toContain(`forgotten: snapshot ${leftover} of an unfinished backup`);
 });
 
-it('a damaged snapshot of another program stays and is named, and a leftover beside it goes with a word', async () => {
-  await backUp();
+it('backup forget names a damaged snapshot of another program, and says that a leftover has gone', async () => {
+  const { snapshotId } = await backUp();
   lacking = [add(['laptop']), add(draftTags('former'))];
   pruneOnlyWhole();
 
-  await backUp();
+  await expect(forgetNamed(runOn(leaderId), { forgets: [snapshotId], phase: 'tidying' })).rejects.toThrow(
+    `forgotten: snapshot ${lacking[0]} of another program`,
+  );
 
   expect(lacking.filter((id) => snapshots.some((one) => one.id === id))).toEqual([lacking[0]]);
-  expect(status().Cluster?.PruneError).toMatch(
-    new RegExp(`forgotten: snapshot ${lacking[0]} of another program$`),
-  );
   expect(during.tell).toHaveBeenCalledWith({ Note: 'Removed 1 damaged part of unfinished backups' });
 });
 
