@@ -145,7 +145,7 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('backups of
     for (const name of ['RESTIC_PASSWORD', 'RESTIC_REST_PASSWORD']) {
       writeFileSync(`${FOLDER}/wrong`, `${readFileSync(KEYS_FILE)}${name}=${SECRET}-wrong\n`);
       const said = await attempt('h1', `backup set --keys-file ${FOLDER}/wrong ${REST_TARGET}`);
-      expect(said).toMatch(/^1 .*(wrong password|401)/);
+      expect(said).toMatch(/^1 .*(wrong password|401)/s);
       expect(said).not.toContain(SECRET);
     }
   });
