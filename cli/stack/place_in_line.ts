@@ -47,16 +47,17 @@ export class PlaceInLine {
     return { place: this.id, waited: Math.max(0, Math.round(now - this.cameAt)) };
   }
 
+  /** It asks no rollout to give way, because the open one may by now be this command's own. */
   private async renew(ended: AbortSignal): Promise<void> {
     await this.context.sleep(RENEW_MS, ended);
     while (!ended.aborted) {
-      await this.tell({ ...this.query(), awaited: true });
+      await this.tell(this.query());
       await this.context.sleep(RENEW_MS, ended);
     }
   }
 
   /** The command's other calls meet the same trouble, and report it. */
-  private async tell(query: Readonly<Record<string, string | number | boolean>>): Promise<void> {
+  private async tell(query: Readonly<Record<string, string | number>>): Promise<void> {
     const signal = AbortSignal.timeout(CALL_LIMIT_MS);
     await this.context.api.get(stackPath(this.stack), { query, signal }).catch(() => undefined);
   }

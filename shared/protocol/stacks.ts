@@ -18,10 +18,12 @@ export interface GetStackRequest {
   readonly name: string;
   /** The caller waits for its turn, so a rollout that nobody follows gives way. */
   readonly isAwaited: boolean;
-  /** Names the caller's place in the stack's line, or is empty. A caller that does not wait gives the place up. */
+  /** Names the caller's place in the stack's line, or is empty. To keep a place asks no rollout to give way. */
   readonly place: string;
   /** Since the caller first asked for that place. */
   readonly waitedMs: number;
+  /** The caller gives that place up. */
+  readonly isLeaving: boolean;
 }
 
 export interface NewRelease extends Pick<Release, 'cause' | 'changes' | 'origin' | 'images'> {

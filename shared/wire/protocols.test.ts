@@ -207,7 +207,13 @@ const control: Cases<typeof controlMethods> = {
   cancelOperation: [record({ ref: values.text, author: values.text }), done],
   listStacks: [nothing, list(stackView)],
   getStack: [
-    record({ name: values.text, isAwaited: fc.boolean(), place: values.text, waitedMs: fc.nat() }),
+    record({
+      name: values.text,
+      isAwaited: fc.boolean(),
+      place: values.text,
+      waitedMs: fc.nat(),
+      isLeaving: fc.boolean(),
+    }),
     stackView,
   ],
   submitRollout: [

@@ -13,6 +13,7 @@ import { CANARY_LABEL } from '../../shared/model/rollout.ts';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { RolloutWish } from '../../shared/model/stack.ts';
 import { isContainerTask, isServing } from '../../shared/model/task.ts';
+import type { GetStackRequest } from '../../shared/protocol/stacks.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { containerSpec, network, node, taskSpec } from '../support/objects.ts';
 import { JOB, servicesIn, stackSpec, submission } from '../support/rollouts.ts';
@@ -59,14 +60,20 @@ async function deploy(specs: readonly ServiceSpec[], wish?: Partial<RolloutWish>
   return operationId;
 }
 
+const ask = (fields: Partial<GetStackRequest> = {}) =>
+  loops.api.getStack(
+    { name: 's', isAwaited: false, place: '', waitedMs: 0, isLeaving: false, ...fields },
+    CONTEXT,
+  );
+
 /** As a command that waits for its turn. @returns whether the stack is still busy */
 async function awaitTurn(seconds: number, meanwhile?: () => Promise<unknown>): Promise<boolean> {
   for (let second = 0; second < seconds; second += 1) {
     await meanwhile?.();
-    await loops.api.getStack({ name: 's', isAwaited: true, place: '', waitedMs: 0 }, CONTEXT);
+    await ask({ isAwaited: true });
     await loops.clock.advance(1_000);
   }
-  return (await loops.api.getStack({ name: 's', isAwaited: false, place: '', waitedMs: 0 }, CONTEXT)).isBusy;
+  return (await ask()).isBusy;
 }
 
 it('judges a release that nobody follows, prunes after that, and drops the plan', async () => {
@@ -165,6 +172,18 @@ async function toCanary() {
   expect((await rolloutOf(operationId)).phase).toBe('canary');
   expect([history(), services().length]).toEqual([['deploying', 'deployed'], 2]);
 }
+
+it('a rollout does not give way to its own command, which still keeps its place', async () => {
+  await deploy([spec('web', 'slow')], {}, 0);
+  for (let second = 0; second < 20; second += 1) {
+    await ask({ place: 'own' });
+    await loops.clock.advance(1_000);
+  }
+  expect(history()).toEqual(['deploying']);
+  expect((await ask({ place: 'next' })).isBehind).toBe(true);
+  await ask({ place: 'own', isLeaving: true });
+  expect((await ask({ place: 'next' })).isBehind).toBe(false);
+});
 
 it('a promoted canary ends as a good release', async () => {
   await toCanary();

@@ -121,15 +121,15 @@ export function stackRoutes(app: FastifyInstance, backend: RolloutBackend): void
   });
 }
 
-function readPlace(query: Query): Pick<GetStackRequest, 'place' | 'waitedMs'> {
+function readPlace(query: Query): Pick<GetStackRequest, 'place' | 'waitedMs' | 'isLeaving'> {
   const place = query.string('place');
-  const waited = query.string('waited') || '0';
-  if (!/^[\w-]{0,64}$/.test(place) || !/^\d{1,9}$/.test(waited)) {
+  const waited = query.string('waited');
+  if (!/^[\w-]{0,64}$/.test(place) || !/^\d{0,9}$/.test(waited)) {
     const problem =
       'invalid place in the line: give ?place= up to 64 letters and digits, and ?waited= milliseconds';
     throw new SkeinError('invalid', 'bad-place', problem);
   }
-  return { place, waitedMs: Number(waited) };
+  return { place, waitedMs: Number(waited), isLeaving: waited === '' };
 }
 
 function writeStack({ name, operationId, isBusy, isBehind, releases: [newest] }: StackView): StackJson {

@@ -60,7 +60,7 @@ export class StackCalls {
 
   /** Any name is a stack, which may have no release yet. */
   get(request: GetStackRequest, context: CallContext): Promise<StackView> {
-    const { name, isAwaited, place } = request;
+    const { name, isAwaited, place, isLeaving } = request;
     return this.calls.read(context, (view) => {
       const stack = this.viewOf(view, name, releasesOf(view, name));
       if (isAwaited && stack.isBusy && stack.operationId !== '') {
@@ -75,7 +75,7 @@ export class StackCalls {
       ) {
         return stack;
       }
-      if (!isAwaited) {
+      if (isLeaving) {
         this.lines.leave(request);
         return stack;
       }

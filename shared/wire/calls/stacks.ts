@@ -46,8 +46,20 @@ export const stackList = bytesCodec(
 
 export const getStackRequest = bytesCodec(
   messages.message('GetStackRequest'),
-  ({ name, isAwaited, place, waitedMs }: GetStackRequest) => ({ name, isAwaited, place, waitedMs }),
-  ({ name, isAwaited, place, waitedMs }): GetStackRequest => ({ name, isAwaited, place, waitedMs }),
+  ({ name, isAwaited, place, waitedMs, isLeaving }: GetStackRequest) => ({
+    name,
+    isAwaited,
+    place,
+    waitedMs,
+    isLeaving,
+  }),
+  ({ name, isAwaited, place, waitedMs, isLeaving }): GetStackRequest => ({
+    name,
+    isAwaited,
+    place,
+    waitedMs,
+    isLeaving,
+  }),
 );
 
 export const submitRolloutRequest = bytesCodec(

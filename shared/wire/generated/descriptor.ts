@@ -126,7 +126,7 @@ export const MESSAGES = {
   GenericResource: {"oneofs":{"variant":{"oneof":["count","name"]}},"fields":{"kind":{"type":"string","id":1},"count":{"type":"int64","id":2},"name":{"type":"string","id":3}}},
   GetOperationRequest: {"fields":{"ref":{"type":"string","id":1},"after":{"type":"string","id":2}}},
   GetServiceRequest: {"fields":{"ref":{"type":"string","id":1},"insertDefaults":{"type":"bool","id":2}}},
-  GetStackRequest: {"fields":{"name":{"type":"string","id":1},"isAwaited":{"type":"bool","id":2},"place":{"type":"string","id":3},"waitedMs":{"type":"uint32","id":4}}},
+  GetStackRequest: {"fields":{"name":{"type":"string","id":1},"isAwaited":{"type":"bool","id":2},"place":{"type":"string","id":3},"waitedMs":{"type":"uint32","id":4},"isLeaving":{"type":"bool","id":5}}},
   GlobalJobMode: {"fields":{}},
   GlobalMode: {"fields":{}},
   GrantSpec: {"fields":{"name":{"type":"string","id":1},"role":{"type":"AccessRole","id":2},"stacks":{"rule":"repeated","type":"string","id":3},"sshKeys":{"rule":"repeated","type":"string","id":4},"endsAt":{"type":"int64","id":5},"createdBy":{"type":"string","id":6}}},

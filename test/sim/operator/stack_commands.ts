@@ -86,7 +86,12 @@ export class StackCommands {
   private async awaitTurn({ control }: ManagerProcess, name: string): Promise<void> {
     for (let looks = 0; looks < TURN.looks; looks += 1) {
       if (
-        !(await control.getStack({ name, isAwaited: true, place: '', waitedMs: 0 }, localContext())).isBusy
+        !(
+          await control.getStack(
+            { name, isAwaited: true, place: '', waitedMs: 0, isLeaving: false },
+            localContext(),
+          )
+        ).isBusy
       ) {
         return;
       }

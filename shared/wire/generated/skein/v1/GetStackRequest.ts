@@ -6,6 +6,7 @@ export interface GetStackRequest {
   'isAwaited'?: (boolean);
   'place'?: (string);
   'waitedMs'?: (number);
+  'isLeaving'?: (boolean);
 }
 
 export interface GetStackRequest__Output {
@@ -13,4 +14,5 @@ export interface GetStackRequest__Output {
   'isAwaited': (boolean);
   'place': (string);
   'waitedMs': (number);
+  'isLeaving': (boolean);
 }
