@@ -42,10 +42,15 @@ it.each<[string, object, DataCopy]>([
   expect(await warningsOf(db, [copy])).toEqual([expect.stringContaining(`--node h3 ${copy.Name}`)]);
 });
 
+it('warns of a copy on a removed node, which no command brings back', async () => {
+  expect(await warningsOf({}, [{ ...LEFT, NodeState: 'removed' }])).toEqual([
+    's_db may start empty, because volume s_old has no home, and its copy on h3 was given up with that node',
+  ]);
+});
+
 it.each<[string, object, readonly DataCopy[]]>([
   ['the volume has a home, as after a move', {}, [LEFT, { ...LEFT, Hostname: 'h4', State: 'home' }]],
   ['it has another name', {}, [{ ...LEFT, Name: 's_other' }]],
-  ['its node was removed', {}, [{ ...LEFT, NodeState: 'removed' }]],
   ['a constraint leads the task to it', constrained('node.hostname == h3'), [LEFT]],
   ['the service only reads', { volumes: ['old:/db:ro'] }, [LEFT]],
   ['each node has its own copy', { scale: 2 }, [LEFT]],

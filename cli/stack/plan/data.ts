@@ -121,15 +121,21 @@ export function leftCopyWarnings(steps: readonly Change[], copies: readonly Data
       .flatMap(({ Source }) => slotNames(Source, spec))
       .flatMap((name) => avoidedCopies(spec, byName.get(name) ?? []))
       .map(
-        ({ Name, Hostname }) =>
-          `${spec.Name} may start empty, because volume ${Name} has no home, and its copy on ${Hostname} was left behind. To go on with that copy, run \`skein volume use --node ${Hostname} ${Name}\``,
+        (copy) =>
+          `${spec.Name} may start empty, because volume ${copy.Name} has no home, and its copy on ${copy.Hostname} ${fateOf(copy)}`,
       ),
   );
 }
 
+function fateOf({ Name, Hostname, NodeState }: DataCopy): string {
+  return NodeState === 'removed'
+    ? 'was given up with that node'
+    : `was left behind. To go on with that copy, run \`skein volume use --node ${Hostname} ${Name}\``;
+}
+
 /** @param copies all of one name */
 function avoidedCopies(spec: ServiceSpec, copies: readonly DataCopy[]): readonly DataCopy[] {
-  const left = copies.filter(({ State, NodeState }) => State === 'left' && NodeState !== 'removed');
+  const left = copies.filter(({ State }) => State === 'left');
   const hasPlace = copies.some(({ State }) => State === 'home' || State === 'shared');
   return hasPlace || left.some((copy) => isPinnedTo(spec, copy)) ? [] : left;
 }
