@@ -30,6 +30,7 @@ export const KINDS = {
   'job-fails': 'has failed runs',
   'job-hangs': 'has a run that hangs',
   'update-failed': 'has a failed update',
+  'canary-waits': 'waits at a canary',
   'traefik-drops': 'drops requests in updates',
   'deploy-failed': 'has a failed deploy',
 

@@ -114,9 +114,10 @@ function checkUpdate(service: Service): readonly Finding[] {
   if (!updateStatus?.state.endsWith('paused')) {
     return [];
   }
-  const verb = updateStatus.state === 'paused' ? 'rollback' : undefined;
-  const finding = fault(service, `${spec.name}: ${updateStatus.message}.`, verb);
-  return [{ ...finding, kind: 'update-failed', aspect: 'update' }];
+  const { state, message, awaitsPromotion } = updateStatus;
+  const verb = state === 'paused' && !awaitsPromotion ? 'rollback' : undefined;
+  const finding = fault(service, `${spec.name}: ${message}.`, verb);
+  return [{ ...finding, kind: awaitsPromotion ? 'canary-waits' : 'update-failed', aspect: 'update' }];
 }
 
 function checkCurrent(service: Service, current: readonly ContainerTask[], now: number): readonly Finding[] {

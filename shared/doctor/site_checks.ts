@@ -239,7 +239,7 @@ function causeAmongDependencies(
 function causeInDependency(waiter: string, { service, findings }: JudgedService): Cause | undefined {
   const { name } = service.spec;
   const waits = `${waiter} waits for ${name}, which`;
-  const fault = findings.find(({ severity, kind }) => severity !== 'note' && kind !== 'update-failed');
+  const fault = findings.find(({ severity, aspect }) => severity !== 'note' && aspect !== 'update');
   if (fault !== undefined) {
     return { problem: `${waits} has a fault.`, node: fault.node, command: fault.command };
   }

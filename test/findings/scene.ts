@@ -135,6 +135,8 @@ export class WatchedScene extends DataScene {
           },
           CONTEXT,
         );
+      case 'service promote':
+        return this.api.promoteService({ ref: last }, CONTEXT);
       case 'service update':
         return this.update(last, words) ?? super.call(command, words);
       case 'stack rm':

@@ -1,6 +1,7 @@
 // The findings about sites, services, jobs, stacks and images.
 import { RELEASE_LABEL, RELEASE_STATE_LABEL } from '../../shared/api/stack_history.ts';
 import { STACK_LABEL } from '../../shared/model/dependency.ts';
+import { CANARY_LABEL } from '../../shared/model/rollout.ts';
 import { commandsIn } from '../loops/data_scene.ts';
 import { Loops, policy } from '../loops/harness.ts';
 import { config, network, taskSpec } from '../support/objects.ts';
@@ -83,6 +84,16 @@ export const SERVICE_ROWS: Rows = {
     },
     title: 'warning: service web has a failed update',
     command: 'skein service rollback web',
+  },
+  'canary-waits': {
+    async provoke(scene) {
+      const mode = { kind: 'replicated', replicas: 2 } as const;
+      await scene.create('web', { mode, labels: { [CANARY_LABEL]: '1' } });
+      await scene.change('web', { task: Loops.version(2) });
+    },
+    title: 'warning: service web waits at a canary',
+    command: 'skein service ps --no-trunc web',
+    mend: (scene, { Problem }) => scene.type(...commandsIn(Problem).slice(0, 1)),
   },
   'job-fails': {
     async provoke(scene) {
