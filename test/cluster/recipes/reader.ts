@@ -27,7 +27,7 @@ export function commandsOf(heading: string): readonly string[] {
 /** Without what differs between two runs: IDs, numbers, and the widths of columns. */
 function shapeOf(line: string): string {
   return line
-    .replace(/\b[\da-f]{8,}\b|\b\d+\b|(?<=\bh)\d\b|(?<=T)\d\d|\d\d(?=Z)/g, 'N')
+    .replace(/\b[\da-f]{8,}\b|\b\d+\b|(?<=\bh)\d\b|(?<=T)\d\d|\d\d(?=[TZ])/g, 'N')
     .replace('N notes', 'N note')
     .replace(/\s+/g, ' ')
     .trim();
