@@ -18,7 +18,7 @@ export interface GetStackRequest {
   readonly name: string;
   /** The caller waits for its turn, so a rollout that nobody follows gives way. */
   readonly isAwaited: boolean;
-  /** Names the caller's place in the stack's line, or is empty. To keep a place asks no rollout to give way. */
+  /** Names the caller's place in the stack's line, or is empty. */
   readonly place: string;
   /** Since the caller first asked for that place. */
   readonly waitedMs: number;

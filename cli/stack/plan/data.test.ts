@@ -42,8 +42,14 @@ it.each<[string, object, DataCopy]>([
   expect(await warningsOf(db, [copy])).toEqual([expect.stringContaining(`--node h3 ${copy.Name}`)]);
 });
 
-it('warns of a copy on a removed node, which no command brings back', async () => {
-  expect(await warningsOf({}, [{ ...LEFT, NodeState: 'removed' }])).toEqual([
+it.each([
+  ['without a constraint', {}],
+  [
+    'also if a constraint names it, because a new host may have that name',
+    constrained('node.hostname == h3'),
+  ],
+])('warns of a copy on a removed node %s', async (_, db) => {
+  expect(await warningsOf(db, [{ ...LEFT, NodeState: 'removed' }])).toEqual([
     's_db may start empty, because volume s_old has no home, and its copy on h3 was given up with that node',
   ]);
 });

@@ -137,7 +137,8 @@ function fateOf({ Name, Hostname, NodeState }: DataCopy): string {
 function avoidedCopies(spec: ServiceSpec, copies: readonly DataCopy[]): readonly DataCopy[] {
   const left = copies.filter(({ State }) => State === 'left');
   const hasPlace = copies.some(({ State }) => State === 'home' || State === 'shared');
-  return hasPlace || left.some((copy) => isPinnedTo(spec, copy)) ? [] : left;
+  const returns = left.some((copy) => copy.NodeState !== 'removed' && isPinnedTo(spec, copy));
+  return hasPlace || returns ? [] : left;
 }
 
 /** A task returns to a left copy if a constraint asks for that very node. */
