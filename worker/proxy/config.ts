@@ -61,9 +61,11 @@ const SETTINGS = `  uid ${NOBODY}
   # The lists of patterns are short, and maps are trees. A cache of matches costs more than it saves.
   tune.pattern.cache-size 0
   tune.http.maxhdr ${HEADER_LINES_MAX}
-  # Version 2.6 would give replicas this window too. One slow client could then hold up the gRPC calls of all others.
   .if version_atleast(3.0)
+    # Version 2.6 would give replicas this window too. One slow client could then hold up the gRPC calls of all others.
     tune.h2.fe.initial-window-size ${UPLOAD_WINDOW_BYTES}
+    # With it, version 3.0.11 stops reading an upload that has got its answer early, and the client hangs.
+    tune.h1.zero-copy-fwd-recv off
   .endif
   ssl-load-extra-files none
   ssl-default-bind-options ssl-min-ver TLSv1.2

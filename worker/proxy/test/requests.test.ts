@@ -1,5 +1,6 @@
 // What clients and replicas see of the real HAProxy.
 import { once } from 'node:events';
+import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -255,6 +256,33 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
       // HTTP/1.1 can stop an upload only by closing its connection.
       expect(protocol === 'h2' ? [502] : [502, 'ECONNRESET', 'EPIPE']).toContain(end);
       expect(web.seen.filter(({ url }) => url === '/cut')).toHaveLength(round);
+    }
+  });
+
+  test.each(protocols)('an upload by %s does not hang after its 502', async (protocol) => {
+    const rig = new Rig(program);
+    const web = rig.replica('web');
+    await rig.apply([route('a.test', 'web', web)]);
+    const rest = Buffer.alloc(50_000_000);
+    const length = UPLOAD.length + rest.length;
+    const cutAfterFirstPart = async (upload: Writable) => {
+      upload.on('error', () => undefined).write(UPLOAD);
+      await expect.poll(() => web.seen[0]?.bytes).toBe(UPLOAD.length);
+      web.server.closeAllConnections();
+    };
+    if (protocol === 'h2') {
+      const session = rig.http2();
+      const upload = session.request({ ':method': 'POST', 'content-length': length });
+      await cutAfterFirstPart(upload);
+      expect((await once(upload, 'response'))[0][':status']).toBe(502);
+      await once(upload.resume().end(rest), 'close');
+      expect((await once(session.request(), 'response'))[0][':status']).toBe(200);
+    } else {
+      const upload = rig.tls();
+      upload.write(`POST / HTTP/1.1\r\nHost: a.test\r\nContent-Length: ${length}\r\n\r\n`);
+      await cutAfterFirstPart(upload);
+      expect(String((await once(upload, 'data'))[0])).toMatch(/^HTTP\/1.1 502/);
+      await new Promise((resolve) => upload.write(rest, resolve));
     }
   });
 
