@@ -235,8 +235,9 @@ base_directory() {
     mkdir -p "$STATE" "$RUN"
     local architecture=amd64
     [ -z "$PACKAGE" ] || architecture=$(dpkg-deb --field "$PACKAGE" Architecture) || die "$PACKAGE is no Debian package"
-    "$here/deploy/lab-vm/image.sh" base "$architecture" >"$STATE/base.new"
-    "$here/deploy/lab-vm/image.sh" product "$STATE/product.img" "$PACKAGE"
+    # `set -e` does not hold within $(…).
+    "$here/deploy/lab-vm/image.sh" base "$architecture" >"$STATE/base.new" || exit
+    "$here/deploy/lab-vm/image.sh" product "$STATE/product.img" "$PACKAGE" || exit
     mv "$STATE/base.new" "$STATE/base"
   fi
   cat "$STATE/base"

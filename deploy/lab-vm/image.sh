@@ -216,7 +216,7 @@ build_product() { # FILE PACKAGE
   if [ -n "$2" ]; then
     dpkg-deb --fsys-tarfile "$2" | tar -C "$work" -x --strip-components=4 ./usr/lib/skein
     ln -s ../node "$work/bin/node"
-    mkdir "$work/dist/deploy"
+    mkdir -p "$work/dist/deploy"
     cp -a "$tree/dist/deploy/lab-vm" "$work/dist/deploy"
     make_disk "$1" "$PRODUCT_DISK_SIZE" "$work"
     return
