@@ -116,7 +116,12 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     await rig.apply(routes);
     await rig.ask('a.test/before');
     await expect.poll(() => before.lines).toHaveLength(1);
+    const connections = () => rig.socket.ask('show fd');
+    expect(await connections()).toContain('/skeind');
     await rig.driver.stop();
+    // Version 3.0 learns of the end only when it writes, and does not count the lines of that write.
+    await rig.ask('a.test/uncounted');
+    await expect.poll(connections).not.toContain('/skeind');
     // More than the ring holds.
     const long = `GET /${'x'.repeat(900)} HTTP/1.1\r\nHost: b.test\r\n\r\n`;
     const count = 4_500;
@@ -126,11 +131,10 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     await expect.poll(() => lines.length).toBeGreaterThan(1_000);
     // HAProxy tells of the loss with its next line.
     await expect.poll(async () => (await rig.who('a.test/next')) && lost.length).toBeGreaterThan(0);
-    // Version 3.0 may miss one.
     const dropped = () => lost.reduce((sum, loss) => sum + Number.parseInt(loss, 10), 0);
     await expect
       .poll(() => lines.filter((line) => line.startsWith('none')).length + dropped())
-      .toBeGreaterThanOrEqual(count - 1);
+      .toBeGreaterThanOrEqual(count);
 
     const socket = await rig.websocket('a.test');
     await rig.apply([...routes, ...manyRoutes('more')]);
