@@ -64,7 +64,7 @@ const SETTINGS = `  uid ${NOBODY}
   .if version_atleast(3.0)
     # Version 2.6 would give replicas this window too. One slow client could then hold up the gRPC calls of all others.
     tune.h2.fe.initial-window-size ${UPLOAD_WINDOW_BYTES}
-    # With it, version 3.0.11 stops reading an upload that has got its answer early, and the client hangs.
+    # If this is on, version 3.0.11 stops reading an upload that was answered early, and the client hangs.
     tune.h1.zero-copy-fwd-recv off
   .endif
   ssl-load-extra-files none
