@@ -191,11 +191,17 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
       compose({ app: { ...BOX, volumes: [`${volume}:/d`] } }, { volumes: { [volume]: {} } });
     const doctor = async () => (await folder.attempt('doctor')).stdout.replace(/\s+/g, ' ');
     const left = /typo_app leaves its files behind in volume typo_data/;
+    // Until then a new volume may have files, for all the leader knows.
+    const seenEmpty = (change: string) =>
+      eventually('the node sees an empty volume', WAIT_MS, () =>
+        folder.skein(`stack ${change} --dry-run --keep-data typo`),
+      );
     folder.write(using('data'));
     await folder.skein('stack deploy typo');
-    await folder.skein('exec typo_app.1 touch /d/file');
-
     folder.write(using('dada'));
+    await seenEmpty('deploy');
+
+    await folder.skein('exec typo_app.1 touch /d/file');
     await eventually('the node sees the file', WAIT_MS, async () =>
       left.test((await folder.attempt('stack deploy --dry-run typo')).stderr),
     );
@@ -207,6 +213,7 @@ describe.concurrent('skein stack', { timeout: 400_000 }, () => {
     await folder.skein('stack deploy typo');
     expect(await doctor()).toMatch(left);
 
+    await seenEmpty('rollback');
     await folder.skein('stack rollback --keep-data typo');
     expect(await doctor()).not.toMatch(left);
 
