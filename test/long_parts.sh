@@ -27,7 +27,10 @@ long_part() {
       on_daemons test/cluster/recipes.test.ts
       ;;
     upgrades) on_daemons test/cluster/upgrade/ ;;
-    compat) on_daemons test/compat/ ;;
+    compat)
+      gate "dockerd of $part" deploy/dockerd.sh
+      on_daemons test/compat/
+      ;;
     install) on_daemons test/install/{access,cluster_up,cluster_up_archive,debian,move_from_swarm,npm,tutorial}.test.ts ;;
     release) on_daemons test/install/{apt,release}.test.ts ;;
     soak-*)
