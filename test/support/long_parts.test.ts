@@ -7,9 +7,10 @@ const inProject = (script: string, mayFail = false) =>
   run('bash', ['-ec', `cd "$0"; ${script}`, ROOT], { mayFail });
 const linesOf = async (script: string) => (await inProject(script)).stdout.trim().split('\n');
 
+/** The scripts of `deploy` only fetch what a part needs. */
 const PRINT_PARTS = `. test/long_parts.sh
   suite() { echo "$1" "\${@:5}"; }; if_machines() { "\${@:2}"; }; qemu-system-aarch64() { :; }
-  gate() { [[ $1 = "images of "* ]] || echo "$1"; }
+  gate() { [[ $2 = deploy/* ]] || echo "$1"; }
   for name in "\${LONG_PARTS[@]}"; do long_part "$name"; done`;
 const TESTS = '--include=*.test.ts cli daemon manager shared test worker';
 /** This file, and two that run only with SKEIN_LAB_MACHINES=1 (docs/design/lab.md). */
