@@ -26,6 +26,8 @@ for process in /proc/[0-9]*; do
   esac
   echo "\${process#/proc/} $score $kind"
 done 2>/dev/null; true`;
+/** The lab's agent is the parent of each command. It carries the test's connections, and is larger than a small process. */
+const SPARE_AGENT = 'grep -q agent.js /proc/$PPID/cmdline && echo -1000 >/proc/$PPID/oom_score_adj';
 const ONE_LARGE = 'dd if=/dev/zero of=/dev/null bs=900M count=1';
 /** Each `dd` keeps 20 MB that nobody reads, and so is smaller than skeind and the manager. */
 const MANY_SMALL =
@@ -87,6 +89,7 @@ describe.runIf(hasServers)('a server of 1 GB', { timeout: STEP_LIMIT_MS }, () =>
   ] as const)(
     'skeind, the manager and the proxy live on when a container takes all memory with %s',
     async ([, hog]) => {
+      await shell('h1', SPARE_AGENT);
       const before = await daemons();
       const killed = await kills();
       const node = await cluster.node('h1');
