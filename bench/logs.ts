@@ -43,7 +43,7 @@ function fileText(): string {
     return seed % limit;
   };
   const lines: string[] = [];
-  for (let bytes = 0, piece = 0; bytes < FILE_BYTES; ) {
+  for (let bytes = 0, piece = 0; bytes < FILE_BYTES;) {
     const time = new Date(began + lines.length * 10).toISOString().slice(0, -1);
     const head = `${time}${String(below(1e6)).padStart(6, '0')}+00:00 stdout`;
     const status = below(50) === 0 ? 503 : 200;

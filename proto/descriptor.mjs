@@ -10,8 +10,12 @@ const definitions = protobuf
   .nestedArray.filter((one) => !(one instanceof protobuf.Service) || one.filename.endsWith('_steps.proto'))
   .toSorted((one, other) => (one.name < other.name ? -1 : 1));
 
+/** Nothing reads a field's name as the .proto file spells it. */
+const withoutProtoName = (key, value) => (key === 'protoName' ? undefined : value);
 const rows = (kind) =>
-  definitions.filter((one) => one instanceof kind).map((one) => `  ${one.name}: ${JSON.stringify(one)},`);
+  definitions
+    .filter((one) => one instanceof kind)
+    .map((one) => `  ${one.name}: ${JSON.stringify(one, withoutProtoName)},`);
 
 const services = rows(protobuf.Service);
 const lines = [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { dataTemplateMistake, fillDataTemplate } from './data_template.ts';
 
@@ -23,13 +23,13 @@ it.each([
   expect(fill(text).toString()).toBe(filled);
 });
 
-it('any bytes are inserted unchanged', () => {
+it('any bytes are inserted unchanged', async () => {
   const property = fc.property(fc.uint8Array(), (bytes) => {
     expect(fill('💀{{secret "password"}}é', bytes)).toEqual(
       Buffer.concat([Buffer.from('💀'), bytes, Buffer.from('é')]),
     );
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('a missing target is named, with those that the service has', () => {

@@ -1,11 +1,6 @@
 // Gives free memory back to the kernel. The C library keeps what closed connections and old log entries have used, because
 // it shrinks its heap only from the end. A former leader of 5,000 nodes would keep hundreds of megabytes.
-import {
-  constants,
-  type NodeGCPerformanceDetail,
-  type PerformanceEntry,
-  PerformanceObserver,
-} from 'node:perf_hooks';
+import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
 import { promisify } from 'node:util';
 import { PassLoop } from './async/pass_loop.ts';
 import type { Clock } from './clock.ts';
@@ -39,10 +34,7 @@ export function returnFreeMemory(clock: Clock, log: Logger, fromBytes = 0): void
 }
 
 function isFullCollection(entry: PerformanceEntry): boolean {
-  return (
-    'detail' in entry &&
-    (entry.detail as NodeGCPerformanceDetail).kind === constants.NODE_PERFORMANCE_GC_MAJOR
-  );
+  return 'detail' in entry && (entry.detail as { kind: number }).kind === constants.NODE_PERFORMANCE_GC_MAJOR;
 }
 
 /** See malloc_trim(3). */

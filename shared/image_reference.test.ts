@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import {
   familiarName,
@@ -112,9 +112,9 @@ function parsed(text: string): Reference | undefined {
 }
 
 describe('every image name', () => {
-  it('parses back to the same reference from its full and its familiar form', () => {
+  it('parses back to the same reference from its full and its familiar form', async () => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(name, (text) => {
         const reference = parsed(text);
         if (reference !== undefined) {
@@ -129,8 +129,8 @@ describe('every image name', () => {
     expect(accepted).toBeGreaterThan(250);
   });
 
-  it('of Docker Hub has one full form, however the registry is written', () => {
-    fc.assert(
+  it('of Docker Hub has one full form, however the registry is written', async () => {
+    await fc.assert(
       fc.property(path, ending, (repository, end) => {
         const forms = [`docker.io/${repository}${end}`, `index.docker.io/${repository}${end}`];
         if (!repository.includes('/')) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseLongJson, writeLongJson } from './long_json.ts';
 
@@ -15,10 +15,10 @@ describe('JSON with long integers', () => {
     expect(writeLongJson(parseLongJson(text))).toBe(text);
   });
 
-  it('changes nothing else, whatever the texts look like', () => {
+  it('changes nothing else, whatever the texts look like', async () => {
     const digits = fc.constantFrom('n18446744073709551615', '18446744073709551615', 't', '"', '\\', ': ');
     const json = fc.jsonValue({ maxDepth: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(json, fc.array(digits), (value, texts) => {
         const all = { long: 18446744073709551615n, value, texts, [texts.join('')]: texts };
         const text = writeLongJson(all);

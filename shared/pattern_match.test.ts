@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RE2JS } from 're2js';
 import { describe, expect, it } from 'vitest';
 import { patternMistake } from './formats/user_pattern.ts';
@@ -24,10 +24,10 @@ describe("a user's regular expression", () => {
     },
   );
 
-  it('finds what JavaScript finds, in the syntax that both have', () => {
+  it('finds what JavaScript finds, in the syntax that both have', async () => {
     const unit = fc.constantFrom('a', 'b*', '.', '^', '$', '|', '[^a]', '(a|1)+', '\\d?', '\\w{2}', '\\b');
     const texts = fc.string({ unit: fc.constantFrom('a', 'b', '1', '-') });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 5 }), texts, (pattern, text) => {
         expect(patternTest(pattern)(text)).toBe(new RegExp(pattern).test(text));
       }),
@@ -55,10 +55,10 @@ describe("a user's regular expression", () => {
     (pattern) => expect(patternMistake(pattern)).toBeUndefined(),
   );
 
-  it('compiles to a bounded size, if it is taken', () => {
+  it('compiles to a bounded size, if it is taken', async () => {
     const syntax = String.raw`( ( ) ) (?: (?i) (?P<n> abc . | * ? [ ] [:alpha:] \ \Q \E`;
     const unit = fc.constantFrom(...`${syntax} {30} {0,30} {900} {1,900} {900,} {0}`.split(' '));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 14, size: 'max' }), (pattern) => {
         if (patternMistake(pattern) === undefined) {
           expect(RE2JS.compile(pattern).programSize()).toBeLessThan(5_000);
@@ -74,9 +74,9 @@ describe("a user's regular expression", () => {
     expect(patternSearch('^a+$')(line)).toBe(true);
   });
 
-  it('never throws', () => {
+  it('never throws', async () => {
     const patterns = fc.string({ unit: fc.constantFrom(...'()[]{}?*+\\^|<:-,1PpQix😀') });
-    fc.assert(
+    await fc.assert(
       fc.property(patterns, (pattern) => patternTest(pattern)(pattern)),
       { seed: 1, numRuns: 1000 },
     );

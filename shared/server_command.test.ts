@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { startedKind } from './server_command.ts';
 
@@ -19,10 +19,10 @@ it.each([
   expect(startedKind(words)).toBe(kind);
 });
 
-it('a server after any other commands of a script is found, and an argument is none', () => {
+it('a server after any other commands of a script is found, and an argument is none', async () => {
   const other = fc.array(fc.constantFrom('cd /data', 'echo postgres', 'A=1 true', 'sleep 1', ''));
   const operator = fc.constantFrom('; ', ' && ', ' || ', '\n');
-  fc.assert(
+  await fc.assert(
     fc.property(other, operator, (commands, between) => {
       expect(startedKind(['sh', '-c', commands.join(between)])).toBeUndefined();
       expect(startedKind(['sh', '-c', [...commands, 'postgres'].join(between)])).toBe('postgres');

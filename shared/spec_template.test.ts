@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { specTemplateMistake, SPEC_FUNCTIONS } from './spec_template.ts';
 import { evaluate } from './formats/template/evaluate.ts';
@@ -32,7 +32,7 @@ it('reads an action of any length', () => {
   expect(specTemplateMistake(`{{${'a '.repeat(200_000)}}}`)).toContain('there is no function a');
 });
 
-it('a template without mistakes finds all its fields when it runs', () => {
+it('a template without mistakes finds all its fields when it runs', async () => {
   const names = ['.', '.Node', '.Node.ID', '.Service.Labels', '.Task.Slot', '.ID', '$', '$x', '"a"'];
   const name = fc.constantFrom(...names);
   const { template } = fc.letrec<{ template: string }>((tie) => ({
@@ -51,7 +51,7 @@ it('a template without mistakes finds all its fields when it runs', () => {
     Node: node,
     Task: { ID: 't', Name: 't', Slot: '1' },
   };
-  fc.assert(
+  await fc.assert(
     fc.property(template, (text) => {
       if (specTemplateMistake(text) !== undefined) {
         return;

@@ -1,5 +1,5 @@
 // An image for the bench of pulls: many files of mixed sizes, half of them hard to compress, the same bytes every time.
-import { type Cipher, createCipheriv } from 'node:crypto';
+import { type Cipheriv, createCipheriv } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { seededRandom } from '../../shared/random.ts';
@@ -32,7 +32,7 @@ export async function makeLayer(
   return { plain, diffId: digestOf(plain), zipped: await zip(plain) };
 }
 
-function content(bytes: Cipher, size: number, isText: boolean): Buffer {
+function content(bytes: Cipheriv, size: number, isText: boolean): Buffer {
   const raw = bytes.update(Buffer.alloc(size));
   for (let at = 0; isText && at < size; at += 1) {
     raw[at] = LETTERS[(raw[at] ?? 0) & 15] ?? 0;

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { doubtsAboutKeys, parseKeys } from './flags.ts';
 
-it('a shell reads the same values from a keys file', () => {
+it('a shell reads the same values from a keys file', async () => {
   const value = fc.oneof(fc.stringMatching(/^[\w+/=.,:@%-]+$/), fc.stringMatching(/^'[ -&(-~]+'$/));
-  fc.assert(
+  await fc.assert(
     fc.property(value, (written) => {
       const content = `# keys\n\nKEY=${written}\n`;
       const KEY = execFileSync('sh', ['-c', `${content}printf %s "$KEY"`], { encoding: 'utf8' });
@@ -15,10 +15,10 @@ it('a shell reads the same values from a keys file', () => {
   );
 });
 
-it('each line that 1.2.0 took keeps its value, and gets no warning', () => {
+it('each line that 1.2.0 took keeps its value, and gets no warning', async () => {
   const plain = fc.string({ unit: fc.constantFrom(...'a0_+/=.,:@%-'), minLength: 1 });
   const quoted = fc.string({ unit: fc.constantFrom(...'ab0 \t"\\$#{}=;“”'), minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(plain, quoted, (A, B) => {
       const content = `A=${A}\nexport B='${B}' \r\n`;
       expect(parseKeys(content, 'keys')).toEqual({ A, B });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HostFacts, NodeFacts, Wishes } from './facts.ts';
 import { planCluster, upgradeOrder } from './plan.ts';
@@ -89,7 +89,7 @@ describe('roles', () => {
     ).toBe(roles);
   });
 
-  it('a run after any number of finished hosts plans the rest of the same cluster', () => {
+  it('a run after any number of finished hosts plans the rest of the same cluster', async () => {
     const property = fc.property(
       fc.integer({ min: 1, max: 9 }),
       fc.nat(9),
@@ -105,7 +105,7 @@ describe('roles', () => {
         );
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it("a new host takes the cluster's ports, also if a worker is named first", () => {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Client } from '../client/client.ts';
 import { findEndpoint, PLAIN_OPTIONS } from '../client/host.ts';
@@ -98,7 +98,7 @@ describe('skein context', () => {
     expect(parseContext(text)).toContain(cause);
   });
 
-  it('reads any text as a context with addresses, or as none', () => {
+  it('reads any text as a context with addresses, or as none', async () => {
     const texts = fc.oneof(
       fc.string(),
       fc.json(),
@@ -106,7 +106,7 @@ describe('skein context', () => {
         .record({ Addresses: fc.array(fc.jsonValue()), ClusterID: fc.jsonValue() })
         .map((one) => JSON.stringify(one)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const read = parseContext(text);
         const { Addresses: [first] = ['none'], ClusterID = '' } = typeof read === 'string' ? {} : read;

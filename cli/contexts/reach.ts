@@ -124,7 +124,7 @@ class Search<C extends Asker> {
     });
     this.signal.addEventListener('abort', end);
     try {
-      for (start(1); running.size > 0; ) {
+      for (start(1); running.size > 0;) {
         const finding = await Promise.race([...running.values(), ...(waiting.length > 0 ? [headStart] : [])]);
         if (finding === undefined) {
           start(waiting.length);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cellsOf, fitted, printable, wrapped } from './cells.ts';
 
@@ -8,8 +8,8 @@ const texts = fc.string({
   size: 'max',
 });
 
-it('any text fits its cells, loses no letter when wrapped, and cannot steer the terminal', () => {
-  fc.assert(
+it('any text fits its cells, loses no letter when wrapped, and cannot steer the terminal', async () => {
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 2, max: 30 }), (text, width) => {
       const lines = wrapped(text, width);
       expect(cellsOf(fitted(text, width))).toBe(width);

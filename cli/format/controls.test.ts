@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { FakeDaemon, skein } from '../test/fake_daemon.ts';
 import { service, task } from '../test/objects.ts';
@@ -46,11 +46,11 @@ test('a program gets the exact value from a template', async () => {
   expect(stdout).toBe(`${ODD}\n`);
 });
 
-test('escaped JSON has the same value', () => {
+test('escaped JSON has the same value', async () => {
   const same = fc.property(fc.string({ unit: fc.constantFrom(...ODD, '\\', '"', '\n') }), (text) => {
     expect(JSON.parse(escaped(JSON.stringify(text)))).toBe(text);
   });
-  fc.assert(same, { seed: 1 });
+  await fc.assert(same, { seed: 1 });
 });
 
 test('the output of a build keeps its colours, and cannot clear the screen', () => {

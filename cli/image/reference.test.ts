@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { familiarName, parseNameIfValid } from '../../shared/image_reference.ts';
 import { familiarImage } from './reference.ts';
@@ -17,7 +17,7 @@ describe('the image of a service in a list', () => {
     expect(familiarImage(image)).toBe(shown);
   });
 
-  it('has the same short name as in the daemon', () => {
+  it('has the same short name as in the daemon', async () => {
     const part = fc.constantFrom(
       'library',
       'docker.io',
@@ -28,7 +28,7 @@ describe('the image of a service in a list', () => {
       'web',
     );
     const name = fc.array(part, { minLength: 1, maxLength: 4 }).map((parts) => `${parts.join('/')}:1`);
-    fc.assert(
+    await fc.assert(
       fc.property(name, (text) => {
         const reference = parseNameIfValid(text);
         if (reference !== undefined) {

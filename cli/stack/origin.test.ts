@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   originWarnings,
@@ -14,9 +14,9 @@ import {
   repositoryName,
 } from './origin.ts';
 
-it('names a repository alike in each form of its address, and never by its login', () => {
+it('names a repository alike in each form of its address, and never by its login', async () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9-]{0,8}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(
       word,
       word,

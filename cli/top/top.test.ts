@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { NO_DOMAINS } from '../../shared/api/domain_list.ts';
 import type { FindingJson } from '../../shared/api/findings.ts';
@@ -198,13 +198,13 @@ it.each([
   ).toBe(line);
 });
 
-it('fills the screen and shows the cursor after any keys, at any size', () => {
+it('fills the screen and shows the cursor after any keys, at any size', async () => {
   const input = fc.string({ unit: fc.constantFrom(...'jkGfosd1[B~漢\t\r\u001b\u007f'), maxLength: 30 });
   const sizes = fc.record({
     columns: fc.integer({ min: 40, max: 200 }),
     rows: fc.integer({ min: 10, max: 14 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(input, sizes, (keys, size) => {
       const lines = screenOf(
         { rows, findings: { Findings: snapshot.findings, Unknown: 'old' }, problem: '' },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { subsetsDue } from './read_back.ts';
 
@@ -6,11 +6,11 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const SHARES = Array.from({ length: 24 }, (_, index) => `${index + 1}/24`);
 
-it('each share is read within a month, or by the next backup after that, whatever the schedule', () => {
+it('each share is read within a month, or by the next backup after that, whatever the schedule', async () => {
   const gaps = fc.array(fc.oneof(fc.integer({ min: 1, max: 30 }), fc.integer({ min: 1, max: 300 })), {
     minLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, (hours) => {
       let now = 1_000 * DAY_MS;
       const readAt = new Map(SHARES.map((share) => [share, now]));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   backupTags,
@@ -31,9 +31,9 @@ function partWith(volume?: SavedVolume, without: readonly string[] = []): Part {
   return read?.parts[0] ?? expect.fail('no part');
 }
 
-it('a backup keeps any labels', () => {
+it('a backup keeps any labels', async () => {
   const text = fc.string({ unit: 'grapheme' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text)), (pairs) => {
       const volume = { ...SAVED, labels: Object.fromEntries(pairs) };
       expect(partWith(volume).volumes?.get('data')).toEqual(volume);

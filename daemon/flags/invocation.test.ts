@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, assert, expect, test } from 'vitest';
 import { checkRootFormat } from '../root/root_format.ts';
 import { compareWithDocker } from './docker_settings.ts';
@@ -91,15 +91,11 @@ test.each([
 });
 
 test('any value of any key is read, or refused with its key', async () => {
-  const holds = fc.asyncProperty(
-    fc.constantFrom(...SETTING_KEYS.keys()),
-    fc.jsonValue(),
-    async (key, value) => {
-      await read(JSON.stringify({ [key]: value })).catch((error: unknown) =>
-        expect(String(error)).toContain(`line 1, key "${key}"`),
-      );
-    },
-  );
+  const holds = fc.property(fc.constantFrom(...SETTING_KEYS.keys()), fc.jsonValue(), async (key, value) => {
+    await read(JSON.stringify({ [key]: value })).catch((error: unknown) =>
+      expect(String(error)).toContain(`line 1, key "${key}"`),
+    );
+  });
   await fc.assert(holds, { seed: 1, numRuns: 300 });
 });
 

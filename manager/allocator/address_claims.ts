@@ -48,8 +48,7 @@ export function allocateClaim(
 }
 
 type Given =
-  | { readonly addresses: readonly string[] }
-  | { readonly code: ClaimRefusalCode; readonly message: string };
+  { readonly addresses: readonly string[] } | { readonly code: ClaimRefusalCode; readonly message: string };
 
 function addressesFor(
   task: Task,

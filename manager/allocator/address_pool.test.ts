@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatCidr, parseCidr } from '../../shared/model/networks/cidr.ts';
 import { AddressPool } from './address_pool.ts';
@@ -42,9 +42,9 @@ describe('the pool of a subnet', () => {
 
   it.each(['10.0.0.0/28', 'fd00:1::/64'])(
     'property: %s never twice, and what is given back is free again',
-    (cidr) => {
+    async (cidr) => {
       const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(20)), { maxLength: 200 });
-      fc.assert(
+      await fc.assert(
         fc.property(steps, (commands) => {
           const gateway = cidr.includes(':') ? 'fd00:1::1' : '10.0.0.1';
           const pool = new AddressPool({ subnet: cidr, gateway });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { node } from '../../test/support/objects.ts';
 import { settle } from '../../test/support/virtual_clock.ts';
@@ -164,7 +164,7 @@ describe('tasks', () => {
     );
     const capacity = 13;
     await fc.assert(
-      fc.asyncProperty(commands, async (steps) => {
+      fc.property(commands, async (steps) => {
         const { view, write, start, allocator } = await setUp();
         let leader = allocator;
         await write((tx) => {

@@ -30,8 +30,7 @@ const LONGEST_PREFIX: Readonly<Record<Family, number>> = { 4: 30, 6: 126 };
 
 /** The network as it should be stored, or why it waits and for what. */
 export type NetworkOutcome =
-  | { readonly done: Network }
-  | { readonly error: string; readonly waitsFor: readonly FreedKey[] };
+  { readonly done: Network } | { readonly error: string; readonly waitsFor: readonly FreedKey[] };
 
 /** Decides what the network gets and records it as used. */
 export function allocateNetwork(

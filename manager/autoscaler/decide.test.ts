@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readPolicy } from '../../shared/autoscale/policy.ts';
 import { assert } from '../../shared/errors.ts';
@@ -116,9 +116,9 @@ it('swarm.autoscaler changes one replica a minute, above 85% and below 25%', () 
   ]);
 });
 
-it('a steady load with 9% of noise never brings back a replica that was removed', () => {
+it('a steady load with 9% of noise never brings back a replica that was removed', async () => {
   const noise = fc.array(fc.integer({ min: 91, max: 109 }), { minLength: 60, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 10 }), fc.nat(800), noise, (first, load, shares) => {
       const steps = [
         first,

@@ -1,5 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type OutsideRoot, outsideRoot, P256 } from '../../test/support/outside_ca.ts';
 import { readBundle, readSecret } from './bundle.ts';
@@ -16,7 +16,7 @@ it.each([
   const leaf = await outsideRoot(key, `${NAMES} ${by(root)}`);
   const oldKey = String(createPrivateKey(leaf.keyPem).export({ type, format: 'pem' }));
   const blocks = [leaf.certPem, root.certPem, oldKey, leaf.certPem, 'Bag Attributes\n'];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.shuffledSubarray(blocks, { minLength: blocks.length }),
       fc.constantFrom('\n', '\r\n', '\r', ' \n\n\t', ''),

@@ -117,7 +117,7 @@ export class Trial {
       yield;
     }
     // Each old task that stops may make room for one more. Trying only so many keeps the cost linear.
-    for (let room = places.length; room > 0; ) {
+    for (let room = places.length; room > 0;) {
       const tried = left.splice(0, room);
       const failed = new Set(yield* this.start(tried));
       this.stop(tried.flatMap((place) => (failed.has(place) ? [] : place.old)));

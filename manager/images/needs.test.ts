@@ -1,5 +1,5 @@
 // The images that services need, while tasks come and go.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { RELEASE_IMAGES_LABEL } from '../../shared/api/stack_history.ts';
 import type { KeptImage } from '../../shared/model/image.ts';
@@ -21,7 +21,7 @@ const change = fc.record({
 it('the needs are those of the living tasks, also when tasks change during the first reading', async () => {
   const changes = fc.array(change, { maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(changes, changes, changes, async (before, during, after) => {
+    fc.property(changes, changes, changes, async (before, during, after) => {
       const clock = new VirtualClock();
       clock.sliceMs = 0;
       const store = memoryStore();

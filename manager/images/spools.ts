@@ -76,7 +76,7 @@ export class Spools {
   private async *follow(spool: Spool, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const file = await spool.file;
     const piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
-    for (let at = 0; at < spool.bytes || spool.lingering === undefined; ) {
+    for (let at = 0; at < spool.bytes || spool.lingering === undefined;) {
       if (at === spool.bytes) {
         spool.growing ??= this.grow(spool, file);
         await untilAborted(spool.growing, signal);

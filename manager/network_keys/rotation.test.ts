@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NetworkKeyring } from '../../shared/model/networks/network_keys.ts';
 import { seededRandom } from '../../shared/random.ts';
@@ -57,8 +57,8 @@ describe('the keys', () => {
     expect(epochs(rotateKeyring(second, 20, drawn))).toEqual([2, 3, 4]);
   });
 
-  it('are distributed a whole period before their use, and kept a period after it', () => {
-    fc.assert(
+  it('are distributed a whole period before their use, and kept a period after it', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.integer(), (rotations, seed) => {
         const drawn = seededRandom(seed);
         const known = new Map<number, number>();

@@ -85,7 +85,7 @@ export class Applier {
   }
 
   private async applyAll(entries: readonly Entry[]): Promise<void> {
-    for (let at = 0; at < entries.length && !this.stopped; ) {
+    for (let at = 0; at < entries.length && !this.stopped;) {
       at = this.applySlice(entries, at);
       if (at < entries.length) {
         await this.hooks.breathe();

@@ -1,5 +1,5 @@
 // The remembered list of reachable members is always the one that the times give.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
 import { Reachability } from './reachability.ts';
@@ -17,7 +17,7 @@ it('members are reachable for a window after their last message, in an array tha
     heard: fc.subarray([2, 3]),
     members: fc.constantFrom(...GROUPS),
   });
-  const property = fc.asyncProperty(fc.array(step), async (steps) => {
+  const property = fc.property(fc.array(step), async (steps) => {
     const clock = new VirtualClock();
     const reachability = new Reachability(clock, WINDOW_MS);
     const heardAt = new Map<number, number>();

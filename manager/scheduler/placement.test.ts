@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Node } from '../../shared/model/node.ts';
 import type { Placement } from '../../shared/model/service.ts';
@@ -281,8 +281,8 @@ describe('properties', () => {
     hostPort: fc.boolean(),
   });
 
-  it('no placement violates a filter, and no task waits if a node could take it', () => {
-    fc.assert(
+  it('no placement violates a filter, and no task waits if a node could take it', async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyNode, { minLength: 0, maxLength: 8 }),
         fc.array(anyService, { minLength: 1, maxLength: 5 }),
@@ -338,8 +338,8 @@ describe('properties', () => {
     );
   });
 
-  it('equal nodes differ by at most one task of a service', () => {
-    fc.assert(
+  it('equal nodes differ by at most one task of a service', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 4 }),

@@ -1,6 +1,6 @@
 // Random failures of the proposer. The store must contain exactly the transactions that were reported as
 // successful, and the log must lead a replica to the same state.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { service } from '../../test/support/objects.ts';
@@ -20,7 +20,7 @@ const clock = {
 const FATES = ['committed', 'committed', 'committed', 'proposal-dropped', 'not-leader'] as const;
 
 test('reported results match the state, whatever the proposer refuses', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.record({ fate: fc.constantFrom(...FATES), pauses: fc.boolean() }), { maxLength: 25 }),
     async (steps) => {
       const fates = steps.map(({ fate }) => fate);

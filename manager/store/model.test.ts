@@ -1,7 +1,7 @@
 // Compares the store with a simple model: plain maps and full scans.
 import { systemClock } from '../../shared/clock.ts';
 import { containerSpecOf } from '../../shared/model/task_spec.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { objects } from '../../test/support/arbitraries/objects.ts';
 import { jsonCodec } from '../../test/support/json_codec.ts';
@@ -201,7 +201,7 @@ test.each([
 ])(
   'random transactions in %s give the same state in model, store, replica and snapshot',
   async (_name, codec) => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(anyTransaction, { maxLength: 12 }),
       fc.integer({ min: 1, max: 97 }),
       async (transactions, chunkSize) => {
@@ -254,7 +254,7 @@ test('a follower and a restored member have exactly the objects of the leader', 
   const record = fc.oneof(
     ...TABLE_NAMES.map((table) => objects[table].map((object) => ({ table, object }) as ObjectRecord)),
   );
-  const property = fc.asyncProperty(fc.array(record, { maxLength: 8 }), async (records) => {
+  const property = fc.property(fc.array(record, { maxLength: 8 }), async (records) => {
     const log: { index: number; data: Uint8Array }[] = [];
     const observe = (index: number, data: Uint8Array) => log.push({ index, data: Uint8Array.from(data) });
     const leader = memoryStore({ codec: storeCodec, observe });

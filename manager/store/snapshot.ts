@@ -67,7 +67,7 @@ function* chunked(parts: Iterable<Uint8Array>): Generator<Uint8Array, void, unde
   let chunk = new Uint8Array(MAX_CHUNK_BYTES);
   let used = 0;
   for (const part of parts) {
-    for (let from = 0; from < part.length; ) {
+    for (let from = 0; from < part.length;) {
       const room = MAX_CHUNK_BYTES - used;
       const piece = from === 0 && part.length <= room ? part : part.subarray(from, from + room);
       chunk.set(piece, used);

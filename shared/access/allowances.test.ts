@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ALLOWANCE_KINDS, allowanceProblem, isAllowed } from './allowances.ts';
 
@@ -18,8 +18,8 @@ const PIECES = [
 ];
 const value = fc.array(fc.constantFrom(...PIECES), { maxLength: 4 }).map((pieces) => pieces.join(''));
 
-it('a valid allowance covers its own value, and only for its stack', () => {
-  fc.assert(
+it('a valid allowance covers its own value, and only for its stack', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...ALLOWANCE_KINDS), value, (kind, value) => {
       const allowance = { stack: 'shop', kind, value };
       const isValid = allowanceProblem(allowance) === undefined;

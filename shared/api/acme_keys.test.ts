@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the files have variables
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { doubtsAboutDnsKeys, readDnsKeys, storedDnsKeys } from './acme_keys.ts';
 
@@ -76,9 +76,9 @@ it('a file that 1.2.0 has stored keeps its meaning', () => {
   expect([...storedDnsKeys('# note\nexport A=a #1\r\nB="b\\n"').values()]).toEqual(['a #1', 'b\\n']);
 });
 
-it('a line of 1.2.0 keeps its value or is refused, unless a comment follows its quotes', () => {
+it('a line of 1.2.0 keeps its value or is refused, unless a comment follows its quotes', async () => {
   const value = fc.string({ unit: fc.constantFrom(...'ab "\'\\$#{}=:'), minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(value, (written) => {
       fc.pre(!/^["'].*["']\s+#/.test(written));
       expect([undefined, storedDnsKeys(`A=${written}`).get('A')]).toContain(keysOf(`A=${written}`)['A']);
@@ -87,8 +87,8 @@ it('a line of 1.2.0 keeps its value or is refused, unless a comment follows its 
   );
 });
 
-it('reads back any value in single quotes', () => {
-  fc.assert(
+it('reads back any value in single quotes', async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^[ -&(-~]{2,}$/), (value) => keysOf(`KEY='${value}'`)['KEY'] === value),
     { seed: 71 },
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { formatDomain, MAX_DOMAINS, readDomains } from './domain_label.ts';
 
@@ -44,13 +44,13 @@ it.each([
   expect(readDomains(label)).toEqual({ domains: [], problem: expect.stringContaining(advice) });
 });
 
-it('reads every domain in any case, with or without a last dot and slash', () => {
+it('reads every domain in any case, with or without a last dot and slash', async () => {
   const domains = fc.record({
     host: fc.domain(),
     path: fc.stringMatching(/^(\/\w{1,9}){0,3}$/),
     port: fc.nat(65_535),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(domains, (domain) => {
       const loud = { ...domain, host: `${domain.host.toUpperCase()}.`, path: `${domain.path}/` };
       expect(readDomains([domain, loud].map(formatDomain).join()).domains).toEqual([domain]);
@@ -59,13 +59,13 @@ it('reads every domain in any case, with or without a last dot and slash', () =>
   );
 });
 
-it('accepts only plain names, and reads its own form unchanged', () => {
+it('accepts only plain names, and reads its own form unchanged', async () => {
   const piece = fc.oneof(
     { weight: 5, arbitrary: fc.constantFrom('a', 'B', '.test', 'ß', '。', '*.', '/p', ':8', ',') },
     fc.nat(0xffff).map((code) => String.fromCharCode(code)),
     fc.nat(0x7f).map((code) => String.fromCharCode(code)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: piece, maxLength: 6 }), (label) => {
       expect(written(label)).toMatch(/^[\w.*/:,~@+=-]*$/);
       expect(written(written(label))).toBe(written(label));

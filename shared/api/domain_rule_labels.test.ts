@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { loginWarnings, readPage, readUsers } from './domain_rule_data.ts';
 import { problemText, readRules } from './domain_rule_labels.ts';
@@ -96,14 +96,14 @@ it('refuses a rule without a domain, and a redirect to a wildcard', () => {
   expect(readRules(wild).problems[0]?.text).toContain('put a plain host first');
 });
 
-it('no slip of one key in a protecting label leaves a site open', () => {
+it('no slip of one key in a protecting label leaves a site open', async () => {
   const slip = fc.tuple(
     fc.constantFrom('skein.domain.login', 'skein.domain.allow'),
     fc.nat(17),
     fc.constantFrom('drop', 'add', 'replace', 'swap'),
     fc.constantFrom(...'abcdefghijklmnopqrstuvwxyzSDL.-_, '),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(slip, ([label, at, kind, key]) => {
       const [head, here, rest] = [label.slice(0, at), label.charAt(at), label.slice(at + 1)];
       const tails = {
@@ -119,8 +119,8 @@ it('no slip of one key in a protecting label leaves a site open', () => {
   );
 });
 
-it('any value of a protecting label protects, and each problem is one line', () => {
-  fc.assert(
+it('any value of a protecting label protects, and each problem is one line', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom('login', 'allow'), fc.string({ unit: 'binary-ascii' }), (name, value) => {
       const { rules, problems } = read(ofRules({ [name]: value }));
       expect(rules.login !== '' || rules.allowed.length > 0 || problems[0]?.closes).toBe(true);
@@ -164,9 +164,9 @@ it.each([
   expect(warnings.join()).not.toContain('hunter2');
 });
 
-it('each login is a line of the file, with or without its blanks', () => {
+it('each login is a line of the file, with or without its blanks', async () => {
   const part = fc.stringMatching(/^[a-z ]*[a-z][a-z ]*$/);
-  fc.assert(
+  await fc.assert(
     fc.property(part, part, (name, password) => {
       const logins = readUsers(bytes(`${name}:${password}\n`)).content;
       expect(new Set(logins)).toEqual(new Set([`${name}:${password}`, `${name.trim()}:${password.trim()}`]));

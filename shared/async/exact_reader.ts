@@ -19,7 +19,7 @@ export class ExactReader {
 
   async take(length: number): Promise<Buffer> {
     const parts: Buffer[] = [];
-    for (let missing = length; missing > 0; ) {
+    for (let missing = length; missing > 0;) {
       if (this.rest.length === 0 && !(await this.refill())) {
         throw this.cutOff();
       }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { serviceSpec, taskSpec } from '../../test/support/objects.ts';
 import type { Labels } from '../model/meta.ts';
@@ -55,9 +55,9 @@ it.each([
   expect(read({ [name]: value }).problem?.message).toContain(words);
 });
 
-it('any text gives a problem, or rules that can be reached', () => {
+it('any text gives a problem, or rules that can be reached', async () => {
   const name = fc.oneof(fc.constantFrom('cpu', 'memory', 'rate(x)', 'max(x{a="b"})'), fc.string());
-  fc.assert(
+  await fc.assert(
     fc.property(name, fc.nat(200), fc.constantFrom('', '%', 'M', '.5'), (signal, target, unit) => {
       const { policy, problem } = read({
         'scale-on': `y=1,${signal}=${target}${unit}`,

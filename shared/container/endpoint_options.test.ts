@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { endpointProblems, interfaceSysctls } from './endpoint_options.ts';
 
@@ -16,8 +16,8 @@ it.each([
   expect(endpointProblems(networks).join()).toMatch(problem);
 });
 
-it('a setting is refused, or it belongs to the one interface', () => {
-  fc.assert(
+it('a setting is refused, or it belongs to the one interface', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'ab_./'), maxLength: 5 }), (key) => {
       const network = on('sysctls', `net.ipv4.conf.ifname.${key}=1`);
       const isPlain = /^\w+$/.test(key);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { PRE_STOP_LABEL } from '../api/compose_keys.ts';
 import { hookProblems, hooksOf } from './hooks.ts';
@@ -9,8 +9,8 @@ const hook = fc.record(
   { requiredKeys: ['command'] },
 );
 
-it('reads the hooks that were written', () => {
-  fc.assert(
+it('reads the hooks that were written', async () => {
+  await fc.assert(
     fc.property(fc.array(hook), (hooks) => {
       expect(hooksOf({ [PRE_STOP_LABEL]: JSON.stringify(hooks) }, PRE_STOP_LABEL)).toEqual(hooks);
     }),
@@ -18,14 +18,14 @@ it('reads the hooks that were written', () => {
   );
 });
 
-it('gives a problem and no hook for any other text', () => {
+it('gives a problem and no hook for any other text', async () => {
   const near = fc.constantFrom(
     '[null]',
     '[{"command":"ls"}]',
     '[{"command":["ls"],"dir":"a"}]',
     '[{"command":["ls"],"x":1}]',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json(), near), (text) => {
       fc.pre(text.replaceAll(' ', '') !== '[]');
       const labels = { [PRE_STOP_LABEL]: text };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { containerSpec } from '../../test/support/objects.ts';
 import { hostAccessOf, hostAccessProblems, PRIVILEGES, policyProblem } from './host_access.ts';
@@ -25,12 +25,12 @@ it.each([
   expect(hostAccessProblems({ [`skein.${name}`]: text }).join()).toContain(`invalid ${name}`);
 });
 
-it('the default policy objects exactly when labels give more than a size of /dev/shm', () => {
+it('the default policy objects exactly when labels give more than a size of /dev/shm', async () => {
   const text = fc.string({
     unit: fc.constantFrom(...'true false host 1 m /dev/a : , rw a/b=c'.split(' ')),
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.dictionary(fc.constantFrom(...PRIVILEGES.map((name) => `skein.${name}`)), text),
       (labels) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readinessOf, readinessProblems } from './readiness.ts';
 
@@ -10,8 +10,8 @@ it.each(['test -e /up', '[ "$A" = "b" ]'])('a shell runs %s', (line) => {
   });
 });
 
-it('any JSON list of texts runs without a shell', () => {
-  fc.assert(
+it('any JSON list of texts runs without a shell', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string(), { minLength: 1 }), (words) => {
       expect(readinessOf({ 'skein.ready': JSON.stringify(words) })?.test).toEqual(['CMD', ...words]);
     }),

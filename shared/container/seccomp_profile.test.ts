@@ -1,5 +1,5 @@
 // Docker's profile format against the rules as its documentation has them, written down here a second time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseSeccompProfile, type SeccompSubject, seccompFor } from './seccomp_profile.ts';
 
@@ -89,7 +89,7 @@ describe('a seccomp profile', () => {
     expect(() => parseSeccompProfile(text)).toThrow(words);
   });
 
-  it('follows the documented rules for random conditions', () => {
+  it('follows the documented rules for random conditions', async () => {
     const some = <T>(...words: T[]) => fc.uniqueArray(fc.constantFrom(...words));
     const condition = fc.record(
       {
@@ -108,7 +108,7 @@ describe('a seccomp profile', () => {
       const [major = 0, minor = 0] = version.split(/[.-]/).map(Number);
       return major * 1000 + minor;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(condition, condition, host, (includes, excludes, subject) => {
         const name = subject.machine === 'x86_64' ? 'amd64' : 'arm64';
         const facts = ({ caps = [], arches = [], minKernel }: typeof includes) => ({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SKIPPED_JOBS_LABEL } from '../api/stack_labels.ts';
 import { SkeinError } from '../errors.ts';
@@ -148,9 +148,9 @@ it('a name stays one word in a command', () => {
   expect(checkImages(node({ id: 'a' }), ["it's $HOME"])[0]?.command).toBe("skein pull 'it'\\''s $HOME'");
 });
 
-it('damaged facts are refused or judged, and break nothing', () => {
+it('damaged facts are refused or judged, and break nothing', async () => {
   expect(readNodeFacts(WELL)).toEqual(WELL);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...Object.keys(WELL)), fc.jsonValue(), (field, value) => {
       try {
         checkNode('a', readNodeFacts({ ...WELL, [field]: value }));

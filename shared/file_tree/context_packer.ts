@@ -61,7 +61,7 @@ function* packEntry(path: Buffer, name: Buffer, status: Stats): Generator<Buffer
 export function* dataOf(path: Buffer, size: number): Generator<Buffer> {
   const file = openSync(path, 'r');
   try {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES));
       const length = readSync(file, chunk);
       if (length === 0) {

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   archiveOf,
@@ -73,7 +73,7 @@ describe.skipIf(process.getuid?.() !== 0)('a tree of files', () => {
     }
   }
 
-  it('is the same after it went in and out', () => {
+  it('is the same after it went in and out', async () => {
     const trees = fc.array(member, { minLength: 60, maxLength: 60 }).map(consistent);
     const property = fc.property(trees, (tree) => {
       const [judge, own, again, file] = [fresh('judge'), fresh('own'), fresh('again'), join(base, 'tar')];
@@ -87,7 +87,7 @@ describe.skipIf(process.getuid?.() !== 0)('a tree of files', () => {
       execFileSync('tar', ['-C', again, ...ATTRIBUTES, '-xpf', file], { stdio: 'pipe' });
       expect(packed(again).equals(expected)).toBe(true);
     });
-    fc.assert(property, { seed: 8, numRuns: 3, endOnFailure: true });
+    await fc.assert(property, { seed: 8, numRuns: 3, endOnFailure: true });
   });
 
   it('stays inside the root, wherever links lead', () => {

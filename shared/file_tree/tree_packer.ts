@@ -150,7 +150,7 @@ export class TreePacker {
 
   /** Reads into the chunk itself. A file that has become shorter is filled up with zeros, as its size is written already. */
   private *addData(file: number, size: number): Chunks {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       if (this.used === CHUNK_BYTES) {
         yield this.take();
       }
@@ -166,7 +166,7 @@ export class TreePacker {
   }
 
   private *put(bytes: Buffer): Chunks {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.used === CHUNK_BYTES) {
         yield this.take();
       }

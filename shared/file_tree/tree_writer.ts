@@ -279,7 +279,7 @@ export class TreeWriter implements TarVisitor {
 }
 
 function writeAt(file: OpenFile, bytes: Buffer, offset: number): void {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     // Writing without a position is faster, so a position is only given after a hole.
     const position = offset + done === file.written ? null : offset + done;
     const length = writeSync(file.descriptor, bytes, done, bytes.length - done, position);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatDuration } from '../../cli/flags/duration.ts';
 import { durationMs, durationNs, UNITS_WITH_DAYS, wholeDurationMs } from './duration.ts';
@@ -33,9 +33,9 @@ describe('a duration', () => {
     expect(durationMs('1d1s', UNITS_WITH_DAYS)).toBe(86_401_000);
   });
 
-  it('is the sum of its parts, in any order', () => {
+  it('is the sum of its parts, in any order', async () => {
     const units = fc.constantFrom(...Object.entries({ ms: 1, s: 1000, m: 60_000, h: 3_600_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(400), units), { minLength: 1 }), (parts) => {
         const text = parts.map(([quarters, [unit]]) => `${quarters / 4}${unit}`).join('');
         expect(durationMs(text)).toBe(
@@ -46,17 +46,17 @@ describe('a duration', () => {
     );
   });
 
-  it('is read as it was printed', () => {
-    fc.assert(
+  it('is read as it was printed', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -1e14, max: 1e14 }), (ns) => durationNs(formatDuration(ns)) === ns),
       RUNS,
     );
   });
 
-  it("has Go's grammar and no other", () => {
+  it("has Go's grammar and no other", async () => {
     const grammar = /^[+-]?(?:0|(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|ms|s|m|h))+)$/;
     const texts = fc.string({ unit: fc.constantFrom(...'01.+-nusmh ', '2s', '3m'), maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => (durationNs(text) !== undefined) === grammar.test(text)),
       RUNS,
     );

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BadPattern, Glob } from './glob.ts';
 
 describe('a glob', () => {
-  it('names the paths that a regular expression names', () => {
+  it('names the paths that a regular expression names', async () => {
     const meanings = Object.entries({
       a: 'a',
       '/': '/',
@@ -13,7 +13,7 @@ describe('a glob', () => {
       '[ab]': '[ab]',
     });
     const paths = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...meanings), { maxLength: 4 }), paths, (parts, path) => {
         const expected = new RegExp(`^${parts.map(([, source]) => source).join('')}(/|$)`).test(path);
         return new Glob(parts.map(([text]) => text).join('')).covers(path) === expected;
@@ -22,7 +22,7 @@ describe('a glob', () => {
     );
   });
 
-  it('matches whole names, and no star passes a slash, within folders', () => {
+  it('matches whole names, and no star passes a slash, within folders', async () => {
     const meanings = Object.entries({
       a: 'a',
       '/': '/',
@@ -33,7 +33,7 @@ describe('a glob', () => {
       '[]a]': '[\\]a]',
     });
     const names = fc.string({ unit: fc.constantFrom(...'ab/*]😀'), maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...meanings), { maxLength: 4 }), names, (parts, name) => {
         const expected = new RegExp(`^${parts.map(([, source]) => source).join('')}$`, 'u').test(name);
         return Glob.withinFolders(parts.map(([text]) => text).join('')).matches(name) === expected;

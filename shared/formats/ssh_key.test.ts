@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { keyLine, PRIVATE_KEY, publicKey } from '../../test/support/ssh_keys.ts';
 import { readSshKey, readSshKeys } from './ssh_key.ts';
@@ -43,9 +43,9 @@ const block = (key: string, width: number) =>
     '---- END SSH2 PUBLIC KEY ----',
   ].join('\r\n');
 
-it('reads blocks of RFC 4716 among lines, whatever their width', () => {
+it('reads blocks of RFC 4716 among lines, whatever their width', async () => {
   const rsa = keyLine('ssh-rsa', EXPONENT, modulus(2048));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 72 }), (width) => {
       const keys = readSshKeys(`# team\r\n${block(rsa, width)}\r\n\r\n${KEY} ana\r\n${block(KEY, width)}`);
       expect(keys).toMatchObject([{ line: 2, key: rsa }, { key: KEY }, { key: KEY }]);
@@ -82,8 +82,8 @@ it.each([
   expect(readSshKey(line)).toEqual({ problem: expect.stringContaining(problem) });
 });
 
-it('whatever is put into a line, a key is a type and base64 alone', () => {
-  fc.assert(
+it('whatever is put into a line, a key is a type and base64 alone', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(KEY.length),
       fc.nat(4),

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readTypedText, typedLines } from './typed_text.ts';
 
 const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
 describe('text as people save it', () => {
-  it('is read the same in every encoding with a byte-order mark, and with every line end', () => {
+  it('is read the same in every encoding with a byte-order mark, and with every line end', async () => {
     const character = fc.constantFrom('a', '=', '#', ' ', 'é', '中', '🦢', '\ufffd', '\t');
     const line = fc.string({ unit: character });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { minLength: 1 }), fc.constantFrom('\n', '\r\n', '\r'), (lines, end) => {
         const text = lines.join(end);
         const saved = [

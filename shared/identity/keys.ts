@@ -1,6 +1,6 @@
 // Keys and certificate requests: ECDSA P-256 by node's crypto, PKCS#10 by @peculiar/x509.
 import 'reflect-metadata';
-import { type JsonWebKey, createPrivateKey, createPublicKey, generateKeyPair, webcrypto } from 'node:crypto';
+import { createPrivateKey, createPublicKey, generateKeyPair, webcrypto } from 'node:crypto';
 import { promisify } from 'node:util';
 import { Pkcs10CertificateRequestGenerator } from '@peculiar/x509';
 import { SkeinError } from '../errors.ts';
@@ -43,7 +43,7 @@ export async function importRootKey(keyPem: string): Promise<webcrypto.CryptoKey
 }
 
 async function importPair(
-  jwk: JsonWebKey,
+  jwk: webcrypto.JsonWebKey,
   algorithm: webcrypto.EcKeyImportParams | webcrypto.RsaHashedImportParams,
 ): Promise<webcrypto.CryptoKeyPair> {
   const publicPart = createPublicKey({ key: jwk, format: 'jwk' }).export({ format: 'jwk' });

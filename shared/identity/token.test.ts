@@ -1,5 +1,5 @@
 // Join tokens: round trips, every way to get one wrong, and that no secret shows in an error.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../random.ts';
 import { makeJoinToken, makeJoinTokens, parseJoinToken, roleOfToken, rootDigest } from './token.ts';
@@ -11,8 +11,8 @@ describe('join tokens', () => {
     expect(makeJoinToken(digest, seededRandom(1))).toMatch(/^SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}$/);
   });
 
-  it('contain the digest of the root certificate', () => {
-    fc.assert(
+  it('contain the digest of the root certificate', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.integer(), (bytes, seed) => {
         const any = `sha256:${Buffer.from(bytes).toString('hex')}`;
         expect(parseJoinToken(` ${makeJoinToken(any, seededRandom(seed))}\n`).rootDigest).toBe(any);

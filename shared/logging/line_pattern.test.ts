@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { patternMistake } from '../formats/user_pattern.ts';
 import { linePattern } from './line_pattern.ts';
@@ -17,11 +17,11 @@ it.each([
   expect(linePattern(pattern).required?.words).toEqual(words);
 });
 
-it('a line that matches has one of the words', () => {
+it('a line that matches has one of the words', async () => {
   const parts = String.raw`a b B k 1 a b | ( ) (?: (a|bb) (?:b|) * + ? {2} {0,1} { } [ ] [^a] [a|] . \. \| \d \x61 \141 \pL \b ^ $`;
   const body = fc.string({ unit: fc.constantFrom(...parts.split(' ')), maxLength: 6 });
   const text = fc.string({ unit: fc.constantFrom(...'aabbAB\u212a1.|{]'), maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom('', '(?i)'),
       body,

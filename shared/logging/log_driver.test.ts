@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { logDriverMistake, parseLogSize, withNodeDefault } from './log_driver.ts';
 import { showLogAddress, syslogAddress } from './log_server.ts';
@@ -49,13 +49,13 @@ describe('log options', () => {
     expect(logDriverMistake({ name, options })).toContain(words);
   });
 
-  it('an address is read as it is shown', () => {
+  it('an address is read as it is shown', async () => {
     const address = fc.record({
       transport: fc.constantFrom('udp', 'tcp'),
       host: fc.oneof(fc.domain(), fc.ipV4(), fc.ipV6()),
       port: fc.integer({ min: 1, max: 65_535 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(address, (one) => {
         expect(syslogAddress(showLogAddress(one))).toEqual(one);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { mergeByTime } from './merge_by_time.ts';
 
@@ -7,7 +7,7 @@ const line = (time: number) => ({ Time: String(time).padStart(6, '0') });
 it('merges sorted sources, however they are cut into batches', async () => {
   const source = fc.tuple(fc.array(fc.nat(50)), fc.integer({ min: 1, max: 4 }));
   await fc.assert(
-    fc.asyncProperty(fc.array(source), async (lists) => {
+    fc.property(fc.array(source), async (lists) => {
       const sources = lists.map(([times, size]) => {
         const lines = times.toSorted((a, b) => a - b).map(line);
         async function* open() {

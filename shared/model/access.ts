@@ -33,8 +33,7 @@ export type Grant = {
 };
 
 export type Access =
-  | Grant
-  | { readonly id: Id; readonly meta: Meta; readonly kind: 'allowance'; readonly allowance: Allowance };
+  Grant | { readonly id: Id; readonly meta: Meta; readonly kind: 'allowance'; readonly allowance: Allowance };
 
 export function grantsAmong(records: Iterable<Access>): readonly Grant[] {
   return [...records].filter((record) => record.kind === 'grant');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { serviceSpec } from '../../test/support/objects.ts';
 import { readSchedule } from './labels.ts';
@@ -42,10 +42,10 @@ it.each([
   expect(readSchedule(serviceSpec({ labels, mode: { kind: 'global-job' } })).problem).toMatch(problem);
 });
 
-it('an accepted expression always has a later time, also while summer time ends', () => {
+it('an accepted expression always has a later time, also while summer time ends', async () => {
   const field = fc.constantFrom('*', '*', '*', '?', '0', '2', '1-5', '*/7', '2,4', '31', 'L', '*/0', '');
   const night = fc.integer({ min: 0, max: 3 * 3_600_000 }).map((ms) => Date.UTC(2027, 9, 30, 23, 30) + ms);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(field, { minLength: 5, maxLength: 6 }), night, (fields, after) => {
       const times = { expression: fields.join(' '), timeZone: 'Europe/Berlin' };
       return timesProblem(times) !== undefined || nextTime(times, after, after) > after;

@@ -68,7 +68,7 @@ export function attributesOf(path: Path): ReadonlyMap<string, Buffer> {
   const attributes = new Map<string, Buffer>();
   const bytes = terminated(path);
   const length = Number(llistxattr(bytes, names, names.length));
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const end = names.indexOf(0, at);
     const name = names.subarray(at, end + 1);
     const size = Number(lgetxattr(bytes, name, value, value.length));

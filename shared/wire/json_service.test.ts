@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SkeinError } from '../errors.ts';
 import { Fields } from '../json_fields.ts';
@@ -43,7 +43,7 @@ it('every method of every service has a JSON form', () => {
   }
 });
 
-it('any JSON is refused as invalid, or read to a form that reads the same again', () => {
+it('any JSON is refused as invalid, or read to a form that reads the same again', async () => {
   const key = fc.constantFrom('round', 'names', 'offer', 'volumes', 'labels', 'paths', 'bytes', 'other');
   const bodies = fc.object({ key, values: [fc.integer(), fc.string(), fc.boolean(), fc.constant(null)] });
   const holds = fc.property(bodies, (body) => {
@@ -56,5 +56,5 @@ it('any JSON is refused as invalid, or read to a form that reads the same again'
     }
     expect(moveSteps.readRequest('accept', json(read))).toEqual(read);
   });
-  fc.assert(holds, { seed: 1, numRuns: 500 });
+  await fc.assert(holds, { seed: 1, numRuns: 500 });
 });

@@ -1,6 +1,6 @@
 // Hostile and foreign bytes: every decoder either gives a value or throws `malformed-message` with the name
 // of the field, and never anything else. What a newer peer adds is ignored.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   node as anyNode,
@@ -17,20 +17,20 @@ import { dispatcherMessage } from './calls/dispatcher.ts';
 import { decodeObject, encodeObject } from './objects/objects.ts';
 
 /** A fixed sample: the seed makes every run see the same object. */
-function sample<T>(arbitrary: fc.Arbitrary<T>, suits: (value: T) => boolean): T {
-  const found = fc.sample(arbitrary, { seed: 7, numRuns: 200 }).find(suits);
+async function sample<T>(arbitrary: fc.Arbitrary<T>, suits: (value: T) => boolean): Promise<T> {
+  const found = (await fc.sample(arbitrary, { seed: 7, numRuns: 200 })).find(suits);
   if (found === undefined) {
     throw new Error('no sample suits: take another seed');
   }
   return found;
 }
 
-const task = sample(
+const task = await sample(
   anyTask,
   (candidate) => candidate.networks.length > 0 && candidate.status.ports.length > 0,
 );
-const node = sample(anyNode, (candidate) => candidate.description !== undefined);
-const service = sample(anyService, (candidate) => candidate.endpoint !== undefined);
+const node = await sample(anyNode, (candidate) => candidate.description !== undefined);
+const service = await sample(anyService, (candidate) => candidate.endpoint !== undefined);
 
 /** Appends fields to a message: of a field that comes twice the last counts. */
 function append(bytes: Uint8Array, ...more: number[]): Uint8Array {
@@ -136,8 +136,8 @@ describe('a message with values that mean nothing', () => {
     expect(refusal(decode)).toBe(field);
   });
 
-  it('keeps the data of a refused message out of the error', () => {
-    const secret = { ...sample(objects.secret, () => true) };
+  it('keeps the data of a refused message out of the error', async () => {
+    const secret = await sample(objects.secret, () => true);
     const bytes = encodeObject('secret', {
       ...secret,
       spec: { ...secret.spec, data: new TextEncoder().encode('hunter2') },
@@ -179,8 +179,8 @@ describe('bytes of any kind', () => {
     return object;
   };
 
-  it('random bytes are refused, or are an object', () => {
-    fc.assert(
+  it('random bytes are refused, or are an object', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...TABLE_NAMES), fc.uint8Array({ maxLength: 200 }), (table, bytes) => {
         decodes(table, bytes);
       }),
@@ -188,9 +188,9 @@ describe('bytes of any kind', () => {
     );
   });
 
-  it('an object cut off or with a byte changed is refused, or is an object that encodes again', () => {
+  it('an object cut off or with a byte changed is refused, or is an object that encodes again', async () => {
     const damaged = fc.record({ task: anyTask, at: fc.nat(), value: fc.nat(255), cut: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ({ task: whole, at, value, cut }) => {
         const bytes = Uint8Array.from(encodeObject('task', whole));
         const position = at % bytes.length;

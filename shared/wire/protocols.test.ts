@@ -1,5 +1,5 @@
 // Every request, answer and stream message of the protocols comes back from its bytes as it went in.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { asideDisk, listedMirror, mirrorFacts } from '../../test/support/arbitraries/mirrors.ts';
 import * as model from '../../test/support/arbitraries/objects.ts';
@@ -313,9 +313,9 @@ function checkRoundTrips(
   table: Readonly<Record<string, Method>>,
   cases: Readonly<Record<string, Case>>,
 ): void {
-  it.each(Object.entries(cases))('%s', (name, [request, response]) => {
+  it.each(Object.entries(cases))('%s', async (name, [request, response]) => {
     const method = table[name];
-    fc.assert(
+    await fc.assert(
       fc.property(request, response, (asked, answered) => {
         expect(method?.decodeRequest(method.encodeRequest(asked as never))).toStrictEqual(asked);
         expect(method?.decodeResponse(method.encodeResponse(answered as never))).toStrictEqual(answered);

@@ -1,6 +1,7 @@
 // The generated descriptor says the same as the .proto files, and damaged bytes are refused.
+import { isUtf8 } from 'node:buffer';
 import type { MessageTypeDefinition } from '@grpc/proto-loader';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomMessage } from '../../test/fuzz/random_message.ts';
 import { loadProtos } from '../../test/support/proto_descriptions.ts';
@@ -17,10 +18,22 @@ function codecs(name: string) {
   return { theirs, ours };
 }
 
+/** proto-loader has protobufjs 7, as the earlier releases. It marks each optional field that is set by `_field`. */
+function withoutMarks(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) {
+    return value;
+  }
+  if (Array.isArray(value)) {
+    return value.map(withoutMarks);
+  }
+  const fields = Object.entries(value).filter(([name, field]) => name !== `_${String(field)}`);
+  return Object.fromEntries(fields.map(([name, field]) => [name, withoutMarks(field)]));
+}
+
 function expectSame(name: string, bytes: Buffer): void {
   const { theirs, ours } = codecs(name);
   const read = theirs.deserialize(bytes);
-  expect(ours.decode(bytes), name).toStrictEqual(read);
+  expect(ours.decode(bytes), name).toStrictEqual(withoutMarks(read));
   expect(ours.encode(read).toString('hex'), name).toBe(theirs.serialize(read).toString('hex'));
 }
 
@@ -38,9 +51,9 @@ describe('every message', () => {
     }
   });
 
-  it('with damaged bytes is read, or refused as malformed', () => {
+  it('with damaged bytes is read, or refused as malformed', async () => {
     const damage = fc.tuple(fc.constantFrom(...NAMES), fc.nat(), fc.nat(255), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([name, at, byte, isCut]) => {
         const bytes = Buffer.concat([randomMessage(protos, name, seededRandom(at)), Buffer.of(0)]);
         bytes[at % bytes.length] = byte;
@@ -61,6 +74,13 @@ it.each([
   ['that reaches beyond its nested message', 'StoreChange', [0x1a, 4, 0x12, 3, 0x61, 0x62, 0x78, 0]],
 ] as const)('refuses a cut-off text %s', (_, name, bytes) => {
   expect(() => messages.message(name).decode(Uint8Array.from(bytes))).toThrow(`${name} is cut off`);
+});
+
+it('reads half of a surrogate pair, as earlier releases wrote it, with replacement marks', () => {
+  const { theirs } = codecs('RemovedObject');
+  const bytes = theirs.serialize({ id: 'a\ud800b' });
+  expect(isUtf8(bytes)).toBe(false);
+  expect(messages.message('RemovedObject').decode(bytes).id).toBe('a\ufffd\ufffd\ufffdb');
 });
 
 it("writes the store's provisional versions, which are negative, as zero", () => {

@@ -10,8 +10,21 @@ import { ENUMS, MESSAGES } from './generated/descriptor.ts';
 /** These must agree with the options in proto/generate.sh. */
 export const LOADER_OPTIONS = { longs: Number, enums: String, defaults: true, oneofs: true };
 
+/**
+ * Keeps two rules of protobufjs 7, which earlier releases have:
+ * - A zero or an empty text is written too. Nodes of different releases compare digests of a view's bytes.
+ * - A text that is no UTF-8 is read with replacement marks. Their logs may hold half of a surrogate pair.
+ */
+const AS_RELEASED = {
+  edition: '2023',
+  options: { features: { field_presence: 'EXPLICIT', utf8_validation: 'NONE' } },
+};
+
 /** Not by proto-loader, which also builds and keeps a descriptor of every message for gRPC's reflection. */
-const root = once(() => protobuf.Root.fromJSON({ nested: { ...MESSAGES, ...ENUMS } }));
+const root = once(() => {
+  const types = Object.entries(MESSAGES).map(([name, type]) => [name, { ...type, ...AS_RELEASED }]);
+  return protobuf.Root.fromJSON({ nested: { ...Object.fromEntries(types), ...ENUMS } });
+});
 
 /**
  * What an encoder must return for a message: every field by name, with `undefined` for missing ones. So a new field
@@ -88,7 +101,7 @@ function messageCodec<Output>(name: string): MessageCodec<Output> {
     return asBuffer(type().encode(checked).finish());
   };
   const decode = (bytes: Uint8Array) => {
-    const message = type().decode(new StrictReader(asBuffer(bytes)));
+    const message = type().decode(asBuffer(bytes));
     return type().toObject(message, LOADER_OPTIONS) as Output;
   };
   return {
@@ -96,16 +109,6 @@ function messageCodec<Output>(name: string): MessageCodec<Output> {
     encodeSome: encode,
     decode: (bytes) => refusingDamage(name, () => decode(bytes)),
   };
-}
-
-/** protobufjs's own reader shortens a text that is cut off, so a part of a message could pass as a whole one. */
-class StrictReader extends protobuf.BufferReader {
-  override string(): string {
-    const start = this.pos;
-    this.skip(this.uint32());
-    this.pos = start;
-    return super.string();
-  }
 }
 
 /** Turns the errors of protobufjs into `malformed-message`. */

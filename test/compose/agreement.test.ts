@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseFlags } from '../../cli/flags/parse.ts';
 import { COMPOSE_FLAGS, loadOptions } from '../../cli/stack/compose/flags.ts';
@@ -75,34 +75,32 @@ describe.runIf(COMPOSE)('skein and Docker Compose agree on', () => {
     expect(ours).toEqual(theirs);
   });
 
-  it('random variables', () => {
+  it('random variables', async () => {
     const labels = Object.fromEntries(
-      sample(template(), 500).map((text) => [`k ${text.replaceAll('$', '%')}`, text]),
+      (await sample(template(), 500)).map((text) => [`k ${text.replaceAll('$', '%')}`, text]),
     );
     return expectAgreement({ 'compose.yaml': fileOf([{ image: 'a', labels }]) });
   });
 
-  it('random env files', () =>
+  it('random env files', async () =>
     expectAgreement({
       'compose.yaml': fileOf([{ image: 'a', env_file: 'a.env' }]),
-      'a.env': sample(assignment, 500)
-        .map((rest, index) => `V${index}${rest}\n`)
-        .join(''),
+      'a.env': (await sample(assignment, 500)).map((rest, index) => `V${index}${rest}\n`).join(''),
     }));
 
-  it('random commands', () =>
+  it('random commands', async () =>
     expectAgreement({
       'compose.yaml': fileOf(
-        ['a 2>b', 'a 2b>c', ...sample(commandLine, 150)].map((command) => ({
+        ['a 2>b', 'a 2b>c', ...(await sample(commandLine, 150))].map((command) => ({
           image: command || 'a',
           command,
         })),
       ),
     }));
 
-  it('random merges', () =>
+  it('random merges', async () =>
     expectAgreement({
-      'compose.yaml': fileOf(sample(service, 60, 1)),
-      'compose.override.yaml': fileOf(sample(service, 60, 2)),
+      'compose.yaml': fileOf(await sample(service, 60, 1)),
+      'compose.override.yaml': fileOf(await sample(service, 60, 2)),
     }));
 });

@@ -1,5 +1,5 @@
 // Random parts of compose files and env files.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const VARIABLES = { SET: 'a $b', EMPTY: '' };
 

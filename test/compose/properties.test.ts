@@ -1,5 +1,5 @@
 // Laws of interpolation, env files, merging and printing. They need no Docker Compose.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { printProject } from '../../cli/stack/compose/print.ts';
 import { Tally } from '../../cli/stack/compose/tally.ts';
@@ -21,15 +21,15 @@ const expand = (text: string, value?: string) =>
 const merged = async (...files: readonly string[]) => (await load(files.join('\n---\n'))).project;
 const FEW = { seed: 1, numRuns: 30 };
 
-it('doubled dollar signs and the values of variables stay text', () => {
+it('doubled dollar signs and the values of variables stay text', async () => {
   const property = fc.property(anyText, (text) => {
     expect(expand(text.split('$').join('$$'))).toBe(text);
     expect(expand(`$A \${A}`, text)).toBe(`${text} ${text}`);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
-it('an operator with a colon treats an empty variable as not set', () => {
+it('an operator with a colon treats an empty variable as not set', async () => {
   const property = fc.property(template(), fc.constantFrom(undefined, '', 'a'), (rest, value) => {
     expect(['-', ':-', '+', ':+'].map((operator) => expand(`\${A${operator}${rest}}`, value))).toEqual([
       value ?? expand(rest),
@@ -38,10 +38,10 @@ it('an operator with a colon treats an empty variable as not set', () => {
       value ? expand(rest) : '',
     ]);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-it('an env file can hold any text in double quotes', () => {
+it('an env file can hold any text in double quotes', async () => {
   const property = fc.property(fc.array(anyText), (texts) => {
     const text = texts
       .map((value, index) => `export V${index}="${value.replace(/["\\$]/g, '\\$&')}" # a`)
@@ -50,12 +50,12 @@ it('an env file can hold any text in double quotes', () => {
     readEnvFile({ name: '.env', text }, values, () => 'wrong', new Tally());
     expect([...values.values()]).toEqual(texts);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it('a file that is merged twice changes nothing more', () =>
   fc.assert(
-    fc.asyncProperty(service, service, async (a, b) => {
+    fc.property(service, service, async (a, b) => {
       expect(await merged(fileOf([a]), fileOf([b]), fileOf([b]))).toEqual(
         await merged(fileOf([a]), fileOf([b])),
       );
@@ -65,7 +65,7 @@ it('a file that is merged twice changes nothing more', () =>
 
 it('extends merges like a second file, and !override forgets the first', () =>
   fc.assert(
-    fc.asyncProperty(service, service, async (a, b) => {
+    fc.property(service, service, async (a, b) => {
       const extended = await merged(fileOf([{ ...b, extends: 's1' }, a]));
       expect(extended).toEqual(await merged(fileOf([a, a]), fileOf([b])));
       const overridden = await merged(fileOf([a]), `services: {s0: !override ${JSON.stringify(b)}}`);
@@ -76,7 +76,7 @@ it('extends merges like a second file, and !override forgets the first', () =>
 
 it.each(['yaml', 'json'] as const)('a project printed as %s loads to the same project', (format) =>
   fc.assert(
-    fc.asyncProperty(service, fc.array(anyText), async (one, texts) => {
+    fc.property(service, fc.array(anyText), async (one, texts) => {
       const entrypoint = texts.map((text) => text.split('$').join('$$'));
       const project = await merged(fileOf([{ ...one, entrypoint }]));
       expect(await merged(printProject(project, format))).toEqual(project);

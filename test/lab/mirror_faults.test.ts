@@ -15,7 +15,7 @@ const random = seededRandom(Number(SKEIN_SEEDS));
 /** Each kind comes once before any comes again. */
 function drawn(count: number): readonly Fault[] {
   const faults: Fault[] = [];
-  for (let left: Fault[] = []; faults.length < count; ) {
+  for (let left: Fault[] = []; faults.length < count;) {
     left = left.length > 0 ? left : (Object.keys(FAULTS) as Fault[]);
     faults.push(...left.splice(randomInt(random, 0, left.length - 1), 1));
   }

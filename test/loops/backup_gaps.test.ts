@@ -1,5 +1,5 @@
 // What backups leave out, and how people learn of it: the real loops, with simulated agents.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
 import { checkBackups } from '../../shared/doctor/backup_checks.ts';
@@ -183,7 +183,7 @@ it('no entry of the label leads out of its mount', async () => {
   const label = fc
     .array(fc.constantFrom('/', '.', '..', 'data', ',', ' ', '*'))
     .map((parts) => parts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(label, (text) => {
       const wish = wishOf(loops.service('app'), volume('a', { labels: { [EXCLUDE]: text } }));
       const parts = (wish.kind === 'files' ? wish.without : []).flatMap((path) => path.split('/'));

@@ -1,5 +1,5 @@
 // Random histories of one service that has a census. Each of its plans is compared with the plan from all tasks.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { GrowingMap } from '../../manager/orchestrator/census/growing_map.ts';
 import { printStep } from '../../manager/orchestrator/plan/plan.ts';
@@ -190,7 +190,7 @@ it.each(MODES)('a plan of the chosen slots decides the same as a plan of all tas
     maxLength: 10,
   });
   await fc.assert(
-    fc.asyncProperty(history, (events) => compare(mode, events)),
+    fc.property(history, (events) => compare(mode, events)),
     { numRuns: RUNS, seed: 1, endOnFailure: true },
   );
 });

@@ -1,5 +1,5 @@
 // A dry run is held against what the real loops then do with the same request.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ServiceSpec } from '../../shared/model/service.ts';
 import type { DryRun } from '../../shared/protocol/advice.ts';
@@ -53,7 +53,7 @@ async function holds(loops: OperatedLoops, { nodes, waiting }: DryRun): Promise<
 
 it('a dry run stores nothing, and foretells whether all tasks find a node', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.record({ mode: modes, task: tasks }), changes, async (first, change) => {
+    fc.property(fc.record({ mode: modes, task: tasks }), changes, async (first, change) => {
       const loops = new OperatedLoops();
       await loops.start(3);
       try {

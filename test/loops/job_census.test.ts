@@ -1,5 +1,5 @@
 // Random histories of one job that has a census. Each of its plans is compared with the plan from all tasks.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { JobCensus } from '../../manager/orchestrator/census/job_census.ts';
 import { printStep } from '../../manager/orchestrator/plan/plan.ts';
@@ -106,7 +106,7 @@ it.each(MODES)('a plan of the chosen places decides the same as a plan of all ta
     minLength: 5,
     maxLength: 14,
   });
-  const holds = fc.asyncProperty(history, (events) => compare(mode, events));
+  const holds = fc.property(history, (events) => compare(mode, events));
   await fc.assert(holds, { numRuns: RUNS, seed: 1, endOnFailure: true });
 });
 

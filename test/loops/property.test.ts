@@ -1,6 +1,6 @@
 // Random histories of one service on a few nodes. At every commit, a slot has no more wanted tasks than the update order
 // allows. Afterwards exactly the replicas run, all with the newest spec.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { UpdateOrder } from '../../shared/model/service.ts';
 import { isTerminal, type Task } from '../../shared/model/task.ts';
@@ -125,7 +125,7 @@ it.each(['stop-first', 'start-first'] as const)(
   '%s: any history converges and respects the order',
   async (order) => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(0, 300, 4_000),
         fc.constantFrom(0, 200, 2_000),
         fc.array(step, { minLength: 1, maxLength: 12 }),

@@ -1,6 +1,6 @@
 // The store's snapshot in the real wire format: however the stream is cut into chunks on its way, the same
 // objects come out, and a stream that ends early is refused.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readSnapshot, writeSnapshot } from '../../manager/store/snapshot.ts';
 import { State } from '../../manager/store/tables/state.ts';
@@ -58,7 +58,7 @@ const cuts = fc
 describe('a snapshot in the wire format', () => {
   it('comes out of chunks cut anywhere as it went in', async () => {
     await fc.assert(
-      fc.asyncProperty(contents, cuts, async (objects, lengths) => {
+      fc.property(contents, cuts, async (objects, lengths) => {
         const state = stateOf(objects);
         const chunks = [...writeSnapshot(state, storeCodec)];
         expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThanOrEqual(MAX_CHUNK_BYTES);
@@ -71,7 +71,7 @@ describe('a snapshot in the wire format', () => {
 
   it('that ends early is refused', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         contents,
         fc.double({ min: 0, max: 1, noNaN: true, maxExcluded: true }),
         async (objects, part) => {

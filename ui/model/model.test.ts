@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ListedDomain } from '../../shared/api/domain_list.ts';
 import type { FindingJson } from '../../shared/api/findings.ts';
@@ -45,7 +45,7 @@ const WEB: ServiceSummary = {
   Constraints: [],
 };
 
-test('every task is under its node and no other, whatever moves or goes', () => {
+test('every task is under its node and no other, whatever moves or goes', async () => {
   const step = fc.record({
     ID: fc.constantFrom('t1', 't2', 't3'),
     NodeID: fc.constantFrom('', 'a', 'b', 'gone'),
@@ -63,7 +63,7 @@ test('every task is under its node and no other, whatever moves or goes', () => 
       expected.sort(),
     );
   });
-  fc.assert(holds, { seed: 1 });
+  await fc.assert(holds, { seed: 1 });
 });
 
 test('a change on one node leaves the other columns and the names as they are', () => {

@@ -74,7 +74,7 @@ export class TaskDatabase {
 
   private async drain(id: Id, entry: { latest: ContainerTask | 'remove' }): Promise<void> {
     try {
-      for (let written: ContainerTask | 'remove' | undefined; written !== entry.latest; ) {
+      for (let written: ContainerTask | 'remove' | undefined; written !== entry.latest;) {
         const next: ContainerTask | 'remove' = entry.latest;
         await this.write(id, next);
         written = next;

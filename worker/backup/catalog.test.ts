@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { backupTags, partTags, readBackups } from './catalog.ts';
 
-it('any name, path and mark survives in tags', () => {
+it('any name, path and mark survives in tags', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a/,=% \n2Cé'), minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text)), (pairs) => {
       const [paths, without] = [new Map(pairs), new Map(pairs.map(([name, path]) => [name, [path, name]]))];
       const part = { key: 'k', kind: 'files', nodeId: 'n', paths, marks: paths, without } as const;

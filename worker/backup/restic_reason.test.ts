@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { damageIn, isHopeless, reasonOf, resticFailure, withLine } from './restic_reason.ts';
 
@@ -50,8 +50,8 @@ it.each([
   });
 });
 
-it('any output gives one line', () => {
-  fc.assert(
+it('any output gives one line', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.string(), fc.json())), (lines) => {
       expect(resticFailure(lines).message).toMatch(/^restic: [^\n]+$/);
     }),

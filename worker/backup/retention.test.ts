@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { backupTags, draftTags, partTags, readBackups } from './catalog.ts';
 import type { Snapshot } from './restic.ts';
@@ -52,8 +52,8 @@ function left(history: readonly Made[], retention: Omit<Retention, 'series'>) {
   return readBackups(snapshots).toSorted((a, b) => a.number - b.number);
 }
 
-it('only a complete backup pushes out another, and only of its own series', () => {
-  fc.assert(
+it('only a complete backup pushes out another, and only of its own series', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean()), fc.integer({ min: 1, max: 4 }), (outcomes, keep) => {
       const foreign = [...backup(1, { series: 'other' }), { id: 'by hand', tags: [] }];
       let snapshots = foreign;
@@ -79,14 +79,14 @@ it('a backup whose part is not in the repository is incomplete', () => {
   expect(expired(snapshots, { series: 's', keep: 1 })).toEqual([]);
 });
 
-it('the last backup of each generation stays with its part, and no other old one', () => {
+it('the last backup of each generation stays with its part, and no other old one', async () => {
   const made = fc.record({
     name: fc.constantFrom('a', 'b'),
     mark: fc.constantFrom('', 'x.1.n', 'x.2.n', 'y.1.n'),
     nodeId: fc.constantFrom('n', 'm'),
     isComplete: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(made), (earlier) => {
       const history = [...earlier, { name: 'c', mark: '', nodeId: 'n', isComplete: true }];
       const last = new Map(

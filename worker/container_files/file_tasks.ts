@@ -161,7 +161,7 @@ function* input(): Generator<Buffer> {
 
 function send(chunks: Iterable<Buffer>): void {
   for (const chunk of chunks) {
-    for (let done = 0; done < chunk.length; ) {
+    for (let done = 0; done < chunk.length;) {
       done += writeSync(OUTPUT, chunk, done);
     }
   }

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of Dockerfiles look like this.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDockerfile } from './parse.ts';
 import { expandWord, expandWords, splitWords } from './words.ts';
@@ -71,7 +71,7 @@ copy --chown="1:2" --link a b/
     expect(() => parseDockerfile(text)).toThrow(problem);
   });
 
-  it('never fail in another way than by a sentence', () => {
+  it('never fail in another way than by a sentence', async () => {
     const pieces = [
       'FROM a',
       'RUN',
@@ -88,7 +88,7 @@ copy --chown="1:2" --link a b/
       '\t',
       'COPY a b',
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 40 }), (parts) => {
         try {
           for (const { line } of parseDockerfile(parts.join('')).instructions) {

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: variables of Dockerfiles look like this.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { SkeinError } from '../../shared/errors.ts';
 import type { LocalImage } from '../image/api.ts';
@@ -88,14 +88,14 @@ it.each([
   expect(() => read(lines)).toThrow(problem);
 });
 
-it('keeps any value of --label as it is', () => {
-  fc.assert(
+it('keeps any value of --label as it is', async () => {
+  await fc.assert(
     fc.property(fc.string(), (a) => void expect(read('', { a })).toMatchObject({ labels: { a } })),
     { seed: 16 },
   );
 });
 
-it('fails only with errors that users can read', () => {
+it('fails only with errors that users can read', async () => {
   const keywords = fc.constantFrom(
     ...'RUN COPY ADD ENV ARG EXPOSE HEALTHCHECK ONBUILD FROM VOLUME SHELL'.split(' '),
   );
@@ -110,7 +110,7 @@ it('fails only with errors that users can read', () => {
     '\nA\n',
     ...' a1=/*%#}[]"\\',
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(keywords, fc.array(fc.constantFrom(...pieces)), (keyword, parts) => {
       try {
         read(`${keyword} ${parts.join('')}`);

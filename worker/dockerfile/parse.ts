@@ -81,7 +81,7 @@ export function parseDockerfile(text: string): ParsedFile {
   const lines = typedLines(text.replace(/^\uFEFF/, ''));
   const escapeSign = readEscape(lines);
   const instructions: Instruction[] = [];
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const line = lines[at] ?? '';
     if (line.trim() === '' || COMMENT.test(line)) {
       at += 1;

@@ -2,15 +2,7 @@
 
 /** With the kinds of objects that only the managers have. */
 export type EventType =
-  | 'config'
-  | 'container'
-  | 'daemon'
-  | 'image'
-  | 'network'
-  | 'node'
-  | 'secret'
-  | 'service'
-  | 'volume';
+  'config' | 'container' | 'daemon' | 'image' | 'network' | 'node' | 'secret' | 'service' | 'volume';
 
 export type EventAttributes = Readonly<Record<string, string>>;
 

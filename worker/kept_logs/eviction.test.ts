@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { task } from '../../test/support/objects.ts';
 import { type Evictable, evicted, type Room } from './eviction.ts';
@@ -55,7 +55,7 @@ describe('eviction', () => {
     expect(evicted([...good, ...waiting], room(1_000, { lackingBytes: 1 }))).toEqual(waiting);
   });
 
-  it('keeps every limit, and takes nothing from a service within its share', () => {
+  it('keeps every limit, and takes nothing from a service within its share', async () => {
     const file = fc.record({
       label: fc
         .record({ serviceName: fc.constantFrom('a', 'b', 'c'), release: fc.nat(2), hasCrashed: fc.boolean() })
@@ -64,7 +64,7 @@ describe('eviction', () => {
       bytes: fc.integer({ min: 1, max: 50 }),
       isPacked: fc.constant(true),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(file, { size: 'medium' }), fc.integer({ min: 1, max: 900 }), (all, maxBytes) => {
         const gone = evicted(all, room(maxBytes, { now: NOW + 100 }));
         const staying = all.filter((one) => !gone.includes(one));

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { linePattern } from '../../shared/logging/line_pattern.ts';
 import { LineScanner } from './line_scanner.ts';
 import { piece } from './test/node_bed.ts';
 
-it('the search for words finds the lines that a test of every line finds', () => {
+it('the search for words finds the lines that a test of every line finds', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'A', ' ', 'P', 'é', 'stdout'), maxLength: 6 });
   const line = fc.oneof(
     {
@@ -17,7 +17,7 @@ it('the search for words finds the lines that a test of every line finds', () =>
   );
   const chunks = fc.array(fc.array(line).map((lines) => Buffer.from(lines.join(''))));
   const patterns = fc.constantFrom('ab', '(?i)ba', 'aé|bP', '^a b+$', 'stdout', ' P ');
-  fc.assert(
+  await fc.assert(
     fc.property(chunks, patterns, (log, source) => {
       const { required, matches } = linePattern(source);
       const found = (scanner: LineScanner) =>

@@ -26,7 +26,7 @@ export class LineScanner {
     }
     const nextHit = earliest([...wordFinders(chunk, this.required), (from) => nextPartial(chunk, from)]);
     const lines: LogLine[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const hit = this.parser.hasOpenLine ? at : nextHit(at);
       if (hit < 0) {
         break;

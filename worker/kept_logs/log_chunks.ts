@@ -37,7 +37,7 @@ export async function* logChunks(
 }
 
 async function* bytesOf({ handle, from, to }: OpenLog): AsyncGenerator<Buffer, void, undefined> {
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     const buffer = Buffer.allocUnsafe(Math.min(READ_BYTES, to - position));
     const { bytesRead } = await handle.read(buffer, 0, buffer.length, position);
     if (bytesRead === 0) {

@@ -41,7 +41,7 @@ function firstTime(chunk: Buffer): number | undefined {
 }
 
 function lastTime(chunk: Buffer): number | undefined {
-  for (let start = chunk.length; start > 0; ) {
+  for (let start = chunk.length; start > 0;) {
     start = chunk.subarray(0, start - 1).lastIndexOf(LINE_FEED) + 1;
     const time = timeAt(chunk, start);
     if (time !== undefined) {

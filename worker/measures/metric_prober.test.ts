@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { labelText, metric } from '../../shared/metrics/exposition.ts';
 import { VirtualClock } from '../../test/support/virtual_clock.ts';
@@ -66,9 +66,9 @@ it.each<[string, Answer]>([
   expect(await probe('jobs')).toEqual({ readings: [], problem: expect.stringContaining(words) });
 });
 
-it('any label value stays one value, when written and when read', () => {
+it('any label value stays one value, when written and when read', async () => {
   const text = fc.string({ unit: fc.constantFrom('"', '\\', '\n', '}', ',', 'jobs 1', 'é') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.nat(), (q, value) => {
       const written = metric('jobs', 'Jobs.', [[labelText({ q }), value]]);
       expect(written.split('\n')).toHaveLength(4);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseHost, parseInterfaces, parseVersion1, parseVersion2 } from './parse_counters.ts';
 
@@ -68,10 +68,10 @@ describe('the counters of a container', () => {
     });
   });
 
-  it('are numbers whatever the files hold', () => {
+  it('are numbers whatever the files hold', async () => {
     const names = ['cpu', 'memory', 'memoryDetails', 'memoryLimit', 'processes', 'disk', 'diskBytes', 'peak'];
     const texts = fc.dictionary(fc.constantFrom(...names), fc.stringMatching(/^[a-z0-9:= \n]{0,40}$/));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (files) => {
         for (const { memory, processes } of [parseVersion1(files), parseVersion2(files)]) {
           expect(Number.isFinite(memory.usedBytes + memory.limitBytes + processes.count)).toBe(true);

@@ -143,13 +143,7 @@ export interface ContainerRun {
 }
 
 export type ContainerStatus =
-  | 'created'
-  | 'running'
-  | 'paused'
-  | 'restarting'
-  | 'removing'
-  | 'exited'
-  | 'dead';
+  'created' | 'running' | 'paused' | 'restarting' | 'removing' | 'exited' | 'dead';
 
 /** Its processes are there, paused or not. */
 export function isUp(status: ContainerStatus): boolean {

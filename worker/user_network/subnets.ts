@@ -146,7 +146,7 @@ function freeSubnet({ networks, around }: Taken, pools: readonly AddressPool[]):
     (text) => parseCidr(text) ?? [],
   );
   for (const { base, size } of pools) {
-    for (let start = base.base; start < base.base + cidrSize(base); ) {
+    for (let start = base.base; start < base.base + cidrSize(base);) {
       const cidr = cidrAt(base.family, start, size);
       const other = used.find((one) => cidrsOverlap(one, cidr));
       if (other === undefined) {

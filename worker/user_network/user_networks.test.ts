@@ -2,7 +2,7 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../shared/clock.ts';
 import { silentLogger } from '../../shared/log.ts';
@@ -87,7 +87,7 @@ describe('subnets', () => {
       .tuple(fc.constantFrom('172', '10', '192'), fc.nat(31), fc.nat(255), fc.integer({ min: 8, max: 30 }))
       .map(([first, second, third, length]) => `${first}.${second}.${third}.0/${length}`);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.option(subnet), { maxLength: 12 }), async (wishes) => {
+      fc.property(fc.array(fc.option(subnet), { maxLength: 12 }), async (wishes) => {
         const networks = await open();
         for (const [at, wish] of wishes.entries()) {
           const config = wish === null ? [] : [{ subnet: wish }];

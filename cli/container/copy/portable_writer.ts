@@ -42,7 +42,7 @@ export class PortableWriter implements ArchiveWriter {
     const { open } = this;
     if (open !== undefined) {
       naming(open.entry, () => {
-        for (let done = 0; done < bytes.length; ) {
+        for (let done = 0; done < bytes.length;) {
           done += writeSync(open.descriptor, bytes, done, bytes.length - done, offset + done);
         }
       });

@@ -26,7 +26,7 @@ export function inWaves<T extends { readonly Spec: ServiceSpec }>(
   services: readonly T[],
 ): readonly (readonly T[])[] {
   const waves: (readonly T[])[] = [];
-  for (let left = services; left.length > 0; ) {
+  for (let left = services; left.length > 0;) {
     const names = new Set(left.map(({ Spec }) => Spec.Name));
     const free = left.filter(({ Spec }) => !dependenciesOf(Spec, names).some(({ name }) => names.has(name)));
     // The managers refuse circles. One that was stored all the same goes at once.

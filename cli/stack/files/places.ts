@@ -41,10 +41,7 @@ export interface InVolume {
 
 /** `copy`: nobody writes it, so each task gets its own. */
 export type Place =
-  | OnNode
-  | InVolume
-  | { readonly kind: 'copy' }
-  | { readonly kind: 'refused'; readonly reason: string };
+  OnNode | InVolume | { readonly kind: 'copy' } | { readonly kind: 'refused'; readonly reason: string };
 
 /** Nearest first. */
 export function foldersAbove(path: string): readonly string[] {

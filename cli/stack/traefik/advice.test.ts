@@ -1,5 +1,5 @@
 // Compose files with Traefik's labels. What the plan prints goes back into a file, and through the reader of labels.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readDomains } from '../../../shared/api/domain_label.ts';
@@ -170,7 +170,7 @@ it.each([
   expect(domainsOfRule(rule)?.map(({ host, path }) => host + path)).toEqual(names);
 });
 
-it('makes only valid domains of any rule', () => {
+it('makes only valid domains of any rule', async () => {
   const word = fc.constantFrom(
     'Host(`a.test`)',
     'PathPrefix(`/p`)',
@@ -187,5 +187,5 @@ it('makes only valid domains of any rule', () => {
     (domainsOfRule(words.join('')) ?? []).every(
       ({ host, path }) => readDomains(host + path).domains.length === 1,
     );
-  fc.assert(fc.property(rules, isValid), { seed: 71, numRuns: 2_000 });
+  await fc.assert(fc.property(rules, isValid), { seed: 71, numRuns: 2_000 });
 });

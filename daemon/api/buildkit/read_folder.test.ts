@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TarReader } from '../../../shared/formats/tar/reader.ts';
 import { codecOf, type Sent } from '../../../shared/wire/buildkit.ts';
@@ -49,7 +49,7 @@ async function read(packets: readonly Sent<'Packet'>[]): Promise<Record<string, 
 it('files are whole, however the client mixes their data', async () => {
   const piece = fc.tuple(fc.nat(2), fc.string({ minLength: 1 }));
   await fc.assert(
-    fc.asyncProperty(fc.array(piece), async (pieces) => {
+    fc.property(fc.array(piece), async (pieces) => {
       const texts = [0, 1, 2].map((id) => pieces.flatMap(([of, text]) => (of === id ? text : [])).join(''));
       const packets = [
         ...texts.map((text, id) => file(String(id), { size: text.length })),
@@ -98,8 +98,8 @@ it.each([1, LARGE])('a file of %i bytes that does not come whole fails the trans
   await expect(read([...list, { type: 'ERROR', data: Buffer.from('why') }])).rejects.toThrow('failed: why');
 });
 
-it("Go's modes keep all permissions", () => {
-  fc.assert(
+it("Go's modes keep all permissions", async () => {
+  await fc.assert(
     fc.property(fc.nat(0o7777), (mode) => {
       expect(readGoMode(writeGoMode(constants.S_IFCHR | mode))).toEqual({ type: 'character-device', mode });
     }),

@@ -159,7 +159,7 @@ export class FolderReader implements FolderTransfer {
   private async *smallFiles(files: readonly ListedFile[]): AsyncGenerator<readonly Buffer[]> {
     const asked = new Map<number, { readonly entry: TarEntry; readonly parts: Buffer[] }>();
     let mixedBytes = 0;
-    for (let next = 0; next < files.length || asked.size > 0; ) {
+    for (let next = 0; next < files.length || asked.size > 0;) {
       for (const { id, entry } of files.slice(next, next + ASKED_MAX - asked.size)) {
         asked.set(id, { entry, parts: [] });
         this.stream.post({ type: 'REQUEST', id });

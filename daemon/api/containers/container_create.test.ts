@@ -1,12 +1,12 @@
 // POST /containers/create takes whatever a client sends: it makes the container, or says what is wrong with the request.
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Fields as JsonFields } from '../../../shared/json_fields.ts';
 import { type ApiBed, apiBed } from '../../../test/support/api/api_bed.ts';
 import { bodiesOf } from '../../../test/support/api/schema_bodies.ts';
 import { readContainerConfig } from './json/container_config.ts';
 
-type Fields = Readonly<Record<string, Arbitrary<unknown>>>;
+type Fields = Readonly<Record<string, fc.Arbitrary<unknown>>>;
 
 const odd = fc.constantFrom(
   '',
@@ -104,7 +104,7 @@ const HOST: Fields = {
 };
 
 /** Few fields at a time, so that many pass; now and then one holds anything. */
-function some(fields: Fields): Arbitrary<Readonly<Record<string, unknown>>> {
+function some(fields: Fields): fc.Arbitrary<Readonly<Record<string, unknown>>> {
   const field = fc
     .constantFrom(...Object.keys(fields))
     .chain((name) =>
@@ -193,7 +193,7 @@ describe('a new container', () => {
     });
     const answers = new Map<number, number>();
     await fc.assert(
-      fc.asyncProperty(body, async ({ config, HostConfig, endpoints }) => {
+      fc.property(body, async ({ config, HostConfig, endpoints }) => {
         const payload = {
           ...config,
           HostConfig,
@@ -223,7 +223,7 @@ describe('a new container', () => {
     const numRuns = process.env['SKEIN_LONG_TESTS'] === '1' ? 10_000 : 200;
     const body = fc.tuple(bodiesOf('ContainerConfig'), bodiesOf('HostConfig'), bodiesOf('EndpointSettings'));
     await fc.assert(
-      fc.asyncProperty(body, async ([config, HostConfig, endpoint]) => {
+      fc.property(body, async ([config, HostConfig, endpoint]) => {
         const EndpointsConfig = Object.keys(endpoint).length > 1 ? { net: endpoint } : {};
         const answer = await create({ ...config, HostConfig, NetworkingConfig: { EndpointsConfig } });
         expect([201, 400, 404, 409, 501], answer.body).toContain(answer.statusCode);

@@ -1,6 +1,6 @@
 // A search through the API: this node and a second one have real files, and further nodes fail in their own ways.
 import { createServer, type RequestListener } from 'node:http';
-import { Duplex, PassThrough } from 'node:stream';
+import { duplexPair } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { type LogRecord, linesOf } from '../../../shared/api/log_search.ts';
@@ -59,12 +59,12 @@ async function cluster(...kinds: readonly Kind[]) {
     lies: (_request, response) => response.end(`${head}{"Lines":[{"Task":7}]}\n`),
   };
   bed.node.channelTo = (id) => {
-    const [up, down] = [new PassThrough(), new PassThrough()];
+    const [near, far] = duplexPair();
     createServer(answers[id]).emit(
       'connection',
-      Duplex.from({ readable: up, writable: down }).on('error', () => undefined),
+      far.on('error', () => undefined),
     );
-    return Duplex.from({ readable: down, writable: up });
+    return near;
   };
   const ask = async (query: string) => {
     const { statusCode, body } = await bed.app.inject(`/skein/logs?${query}`);

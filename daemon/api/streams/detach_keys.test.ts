@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DetachKeys, parseDetachKeys } from './detach_keys.ts';
 
@@ -16,8 +16,8 @@ describe('detach keys', () => {
 
   const bytes = fc.array(fc.constantFrom(1, 2), { maxLength: 24 }).map((list) => Buffer.from(list));
 
-  it('are found however the input is cut, and all before them reaches the container', () => {
-    fc.assert(
+  it('are found however the input is cut, and all before them reaches the container', async () => {
+    await fc.assert(
       fc.property(bytes, bytes, fc.integer({ min: 1, max: 5 }), (keys, typed, cut) => {
         fc.pre(keys.length > 0);
         const scan = new DetachKeys(keys);

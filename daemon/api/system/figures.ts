@@ -71,7 +71,7 @@ async function* rounds(
   context: CallContext,
 ): AsyncGenerator<string> {
   const { signal } = context;
-  for (let nodes = first; !signal.aborted; ) {
+  for (let nodes = first; !signal.aborted;) {
     yield `${JSON.stringify(writeFigures(nodes))}\n`;
     try {
       await systemClock.sleep(FIGURES_PERIOD_MS, signal);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { OrderError } from '../errors.ts';
 import { advisedTime } from '../policy.ts';
@@ -61,9 +61,9 @@ it('a CA that fails to advise causes no fault', async () => {
   expect([ca.count('advice'), status()]).toEqual([2, before]);
 });
 
-it('the time is in the window, unless too little life would be left', () => {
+it('the time is in the window, unless too little life would be left', async () => {
   const time = fc.integer({ min: 0, max: 1_500 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string(), time, time, (pem, start, length) => {
       const end = start + length;
       const at = advisedTime(

@@ -123,7 +123,7 @@ describe('a backup', () => {
 function recordsOf(file: Buffer): readonly Buffer[] {
   const HEAD = 48;
   const records = [file.subarray(0, HEAD)];
-  for (let at = HEAD; at < file.length; ) {
+  for (let at = HEAD; at < file.length;) {
     const next = at + 4 + file.readUInt32LE(at);
     records.push(file.subarray(at, next));
     at = next;

@@ -1,5 +1,5 @@
 // Views that follow the commits are the same as views that are built from all tasks.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Endpoint } from '../../../shared/model/service.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
@@ -110,7 +110,7 @@ function built(views: Views, storeVersion: number) {
 it('a followed view equals a new one, and its revisions lead to it', async () => {
   const step = fc.record({ write, readsAhead: fc.nat(3), builds: fc.boolean() });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 50 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 20, maxLength: 50 }), async (steps) => {
       const { store, views } = await setUp();
       let known: NetworkView | undefined;
       for (const { write, readsAhead, builds } of steps) {

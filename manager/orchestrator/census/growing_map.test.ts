@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { GrowingMap } from './growing_map.ts';
 
 const KEYS = Array.from({ length: 40 }, (_, key) => key);
 
-it('every version keeps its own entries, each with its first value', () => {
+it('every version keeps its own entries, each with its first value', async () => {
   const step = fc.record({ from: fc.nat(), entries: fc.array(fc.tuple(fc.constantFrom(...KEYS), fc.nat())) });
   const holds = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
     const versions = [{ map: new GrowingMap<number, number>(), model: new Map<number, number>() }];
@@ -23,5 +23,5 @@ it('every version keeps its own entries, each with its first value', () => {
       );
     }
   });
-  fc.assert(holds, { seed: 1, numRuns: 50 });
+  await fc.assert(holds, { seed: 1, numRuns: 50 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { emptyInstance } from '../plan/instance.ts';
 import type { SlotFacts } from './slot_facts.ts';
@@ -17,13 +17,13 @@ const QUIET = {
   move: { followed: { steps: [] }, isUnderWay: false, beginning: [], holdsRebalance: false },
 };
 
-it('a table of slots answers as a walk over all slots does', () => {
+it('a table of slots answers as a walk over all slots does', async () => {
   const write = fc.tuple(
     fc.integer({ min: 1, max: 130 }),
     fc.option(fc.boolean(), { nil: undefined }),
     fc.option(fc.nat(50), { nil: undefined }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 400, size: 'max' }), fc.nat(140), (writes, limit) => {
       const table = new SlotTable();
       const all: (SlotFacts | undefined)[] = [];

@@ -73,7 +73,7 @@ class RealFile implements DiskFile {
   }
 
   private async writeRest(rest: Buffer, position: number): Promise<void> {
-    for (let done = 0; done < rest.length; ) {
+    for (let done = 0; done < rest.length;) {
       const { bytesWritten } = await this.handle.write(rest, done, rest.length - done, position + done);
       if (bytesWritten === 0) {
         throw new Error('the disk takes no more bytes');

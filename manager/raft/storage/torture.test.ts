@@ -82,7 +82,7 @@ async function loadSpoilt(content: Uint8Array): Promise<StoredState> {
 /** The offsets where records begin, and where the file ends. */
 function boundaries(content: Buffer): readonly number[] {
   const found = [HEADER_BYTES];
-  for (let at = HEADER_BYTES; at < content.length; ) {
+  for (let at = HEADER_BYTES; at < content.length;) {
     at += frameBytes(content.readUInt32LE(at));
     found.push(at);
   }

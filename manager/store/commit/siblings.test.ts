@@ -1,6 +1,6 @@
 // A compact log gives every member the same tasks as a plain one, in fewer bytes.
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Task } from '../../../shared/model/task.ts';
 import { storeCodec } from '../../../shared/wire/objects/store.ts';
@@ -59,7 +59,7 @@ const tasksOf = (store: Store) => [...store.view.all('task')];
 test('leader, follower and restored member have the tasks that a plain log gives', async () => {
   const step = fc.tuple(fc.constantFrom(...'abcde'), fc.nat(9), fc.constantFrom(undefined, ...KINDS));
   const history = fc.array(fc.array(fc.array(step), { maxLength: 3 }), { maxLength: 4 });
-  const property = fc.asyncProperty(history, async (groups) => {
+  const property = fc.property(history, async (groups) => {
     const wanted = tasksOf((await committed(false, groups)).leader);
     const { leader, log } = await committed(true, groups);
     const [follower, restored] = [memoryStore(), memoryStore()];

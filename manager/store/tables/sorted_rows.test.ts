@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { randomInt, seededRandom } from '../../../shared/random.ts';
 import { RANKS, rankOfText, SortedRows } from './sorted_rows.ts';
 
-test('a later text never has a lower rank', () => {
+test('a later text never has a lower rank', async () => {
   const text = fc.string({ unit: fc.constantFrom('\0', '0', 'z', '~', '\x7f', 'é', '\uffff'), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (one, other) => {
       const [first = '', second = ''] = [one, other].sort();
       expect(rankOfText(first)).toBeLessThanOrEqual(rankOfText(second));

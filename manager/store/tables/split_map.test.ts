@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SplitMap } from './split_map.ts';
 
-test('it answers as a Map does, also for empty and short keys', () => {
+test('it answers as a Map does, also for empty and short keys', async () => {
   const key = fc.string({ unit: fc.constantFrom('a', 'b', '/', '7', 'ü', '😀'), maxLength: 5 });
   const steps = fc.array(fc.tuple(key, fc.option(fc.nat(), { nil: undefined })), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (changes) => {
       const [map, model] = [new SplitMap<number>(), new Map<string, number>()];
       for (const [name, value] of changes) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Finding, identityOf, subjectOf } from '../../../shared/doctor/finding.ts';
 import { type Mute, NEW_WATCH, type Notice, type Watch, WHOLE_CLUSTER } from '../../../shared/model/alert.ts';
@@ -271,7 +271,7 @@ it('a report has one line for each text, and no half of a command', () => {
   expect(finding?.commands).toEqual(['skein doctor']);
 });
 
-it('each alert begins once and ends once, and no lasting fault is missed', () => {
+it('each alert begins once and ends once, and no lasting fault is missed', async () => {
   const all = [WEB, DOWN, failing('db', { group: H2 }), disk('warning'), failing('api')];
   const stretch = fc.tuple(
     fc.constantFrom(5, 25, 70, 400),
@@ -281,7 +281,7 @@ it('each alert begins once and ends once, and no lasting fault is missed', () =>
       unexamined: fc.subarray(['h2']).map((names) => new Set(names)),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stretch, { maxLength: 12 }), (stretches) => {
       for (const [index, [seconds, sightings, { isSettled }]] of stretches.entries()) {
         const { alerts } = play(stretches.slice(0, index + 1)).watch;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MOMENT_KINDS } from '../../../shared/api/overview.ts';
 import { figure, moment } from '../../../test/support/history.ts';
@@ -21,8 +21,8 @@ const entry = fc.oneof(
 );
 const entries = fc.array(entry, { minLength: 1, maxLength: 5 });
 
-test('entries are read as they were written, from the file of their hour', () => {
-  fc.assert(
+test('entries are read as they were written, from the file of their hour', async () => {
+  await fc.assert(
     fc.property(entry, (one) => {
       expect([...readLines(writeLine(one))]).toEqual([one]);
       expect(readFileName(fileOf(one))?.hour).toBe(one.Time - (one.Time % 3_600_000));
@@ -31,8 +31,8 @@ test('entries are read as they were written, from the file of their hour', () =>
   );
 });
 
-test('a damaged byte loses at most its own line, and changes no other', () => {
-  fc.assert(
+test('a damaged byte loses at most its own line, and changes no other', async () => {
+  await fc.assert(
     fc.property(entries, fc.nat(), fc.nat(255), (written, at, byte) => {
       const bytes = Buffer.from(written.map(writeLine).join(''));
       bytes[at % bytes.length] = byte;
@@ -44,8 +44,8 @@ test('a damaged byte loses at most its own line, and changes no other', () => {
   );
 });
 
-test('a torn line does not harm the lines that are appended after it', () => {
-  fc.assert(
+test('a torn line does not harm the lines that are appended after it', async () => {
+  await fc.assert(
     fc.property(entry, fc.nat(), entries, (torn, at, later) => {
       const line = writeLine(torn);
       const file = line.slice(0, at % (line.length - 1)) + later.map(writeLine).join('');

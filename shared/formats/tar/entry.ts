@@ -2,13 +2,7 @@
 // them.
 
 export type EntryType =
-  | 'file'
-  | 'directory'
-  | 'symbolic-link'
-  | 'hard-link'
-  | 'character-device'
-  | 'block-device'
-  | 'fifo';
+  'file' | 'directory' | 'symbolic-link' | 'hard-link' | 'character-device' | 'block-device' | 'fifo';
 
 /** A point in time, exact to the nanosecond. */
 export interface Timestamp {

@@ -15,7 +15,7 @@ export interface PaxRecord {
 /** Each record is `LENGTH KEY=VALUE` with a line feed. @throws TarError for a malformed one */
 export function parseRecords(bytes: Buffer): PaxRecord[] {
   const records: PaxRecord[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const space = bytes.indexOf(SPACE, at);
     const digits = space < 0 ? '' : bytes.toString('latin1', at, Math.min(space, at + LENGTH_DIGITS_MAX + 1));
     const end = at + (/^\d{1,10}$/.test(digits) ? Number(digits) : 0);

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cidrHasCidr, cidrsOverlap, formatCidr, formatIp, hasHostBits, parseCidr, parseIp } from './cidr.ts';
 
@@ -32,11 +32,11 @@ describe('text forms of addresses', () => {
     expect(parseIp(text)).toBeUndefined();
   });
 
-  it('takes the same dotted addresses as Node.js, and prints them unchanged', () => {
+  it('takes the same dotted addresses as Node.js, and prints them unchanged', async () => {
     const number = fc.nat(280).map(String);
     const odd = fc.constantFrom('', '00', '01', '1\n', ' 1', '1e1', '1.1');
     const part = fc.oneof({ arbitrary: number, weight: 9 }, { arbitrary: odd, weight: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 3, maxLength: 4 }), (parts) => {
         const text = parts.join('.');
         const address = parseIp(text);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { EndpointState, NetworkView, ViewEndpoint, ViewNode, ViewService } from './view.ts';
 import { revisedView, reviseView } from './view_revision.ts';
@@ -62,8 +62,8 @@ const anyView = (version: number): fc.Arbitrary<NetworkView> => {
   return fc.tuple(nodes, services).map(([ofNodes, ofServices]) => view(version, ofNodes, ofServices));
 };
 
-it('a revision turns one version into exactly the other', () => {
-  fc.assert(
+it('a revision turns one version into exactly the other', async () => {
+  await fc.assert(
     fc.property(anyView(1), anyView(2), (before, after) => {
       expect(revisedView(before, reviseView(before, after))).toEqual(after);
     }),

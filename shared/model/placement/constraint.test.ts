@@ -1,5 +1,5 @@
 // Constraints as tables: what parses, what is refused and why, which nodes match.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { node } from '../../../test/support/objects.ts';
 import { cidrsOverlap, formatCidr, hasHostBits, parseCidr, parseIp } from '../networks/cidr.ts';
@@ -72,7 +72,7 @@ test('all constraints must hold, and an empty list always holds', () => {
   expect(allows([], host)).toBe(true);
 });
 
-test('a list holds exactly if each of its constraints holds alone', () => {
+test('a list holds exactly if each of its constraints holds alone', async () => {
   const values = {
     'node.hostname': ['alpha', 'ALPHA', 'beta'],
     'node.platform.arch': ['amd64', 'x86_64', 'arm64'],
@@ -103,7 +103,7 @@ test('a list holds exactly if each of its constraints holds alone', () => {
       expect(allows([...some, ...more], one)).toBe(some.every((expression) => allows([expression], one)));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 3_000 });
+  await fc.assert(property, { seed: 1, numRuns: 3_000 });
 });
 
 test('a node is read a few times for thousands of constraints', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { planOf, serverOf, type VolumeOptions, volumeProblem } from './volume_options.ts';
 
@@ -76,9 +76,9 @@ describe('the options of the local volume driver', () => {
     expect(fileSystem && serverOf(fileSystem)).toBe(server);
   });
 
-  it('reads any text without losing an option', () => {
+  it('reads any text without losing an option', async () => {
     const word = fc.string({ maxLength: 12 }).map((text) => text.replaceAll(',', ''));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom('nfs', 'cifs', 'tmpfs', 'none', 'x'),
         fc.array(word),

@@ -1,5 +1,5 @@
 // The messages about second copies of images arrive whole, and those of a release without second copies are read.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { text } from '../../../test/support/arbitraries/values.ts';
 import type { KeptImage } from '../../model/image.ts';
@@ -39,8 +39,8 @@ it.each([{ images: [COPY] }, { images: [COPY], isRemoving: true }])('keeps what 
   expect(keptImages.decode(keptImages.encode(kept))).toStrictEqual(kept);
 });
 
-it('keeps each answer of a verdict', () => {
-  fc.assert(
+it('keeps each answer of a verdict', async () => {
+  await fc.assert(
     fc.property(fc.array(verdict, { maxLength: 3 }), (verdicts) => {
       expect(imageVerdicts.decode(imageVerdicts.encode(verdicts))).toEqual(verdicts);
     }),
@@ -48,8 +48,8 @@ it('keeps each answer of a verdict', () => {
   );
 });
 
-it('keeps a lone image with and without a remedy', () => {
-  fc.assert(
+it('keeps a lone image with and without a remedy', async () => {
+  await fc.assert(
     fc.property(fc.array(loneImage, { maxLength: 3 }), (images) => {
       expect(loneImages.decode(loneImages.encode(images))).toEqual(images);
     }),

@@ -1,5 +1,5 @@
 // Every object of every table comes back from its bytes as it went in; bytes that are no object are refused.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { objects } from '../../../test/support/arbitraries/objects.ts';
 import { networkView } from '../../../test/support/arbitraries/views.ts';
@@ -9,8 +9,8 @@ import { networkViewDigest, networkViewFromBytes, networkViewToBytes } from '../
 
 describe('an object of any table', () => {
   for (const table of TABLE_NAMES) {
-    it(`${table}: decode(encode(x)) is x`, () => {
-      fc.assert(
+    it(`${table}: decode(encode(x)) is x`, async () => {
+      await fc.assert(
         fc.property(objects[table], (object) => {
           expect(decodeObject(table, encodeObject(table, object as never))).toStrictEqual(object);
         }),
@@ -19,8 +19,8 @@ describe('an object of any table', () => {
     });
   }
 
-  it('network view: decode(encode(x)) is x, put into bytes once for all who are told', () => {
-    fc.assert(
+  it('network view: decode(encode(x)) is x, put into bytes once for all who are told', async () => {
+    await fc.assert(
       fc.property(networkView, (view) => {
         const bytes = networkViewToBytes(view);
         expect(networkViewFromBytes(bytes)).toStrictEqual(view);
@@ -30,8 +30,8 @@ describe('an object of any table', () => {
     );
   });
 
-  it('network view: the digest follows the content, and not the version', () => {
-    fc.assert(
+  it('network view: the digest follows the content, and not the version', async () => {
+    await fc.assert(
       fc.property(networkView, fc.maxSafeNat(), (view, version) => {
         const received = networkViewFromBytes(networkViewToBytes(view));
         expect(networkViewDigest({ ...received, version })).toBe(networkViewDigest(view));

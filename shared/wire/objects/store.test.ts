@@ -1,5 +1,5 @@
 // A replicated batch and a snapshot's record come back as they went in, for every table and action.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { objects } from '../../../test/support/arbitraries/objects.ts';
 import { ownPart } from '../../../test/support/arbitraries/siblings.ts';
@@ -23,12 +23,12 @@ const change: fc.Arbitrary<BatchChange> = fc.oneof(
 );
 
 describe('the store codec', () => {
-  it('gives every batch back', () => {
+  it('gives every batch back', async () => {
     const batch = fc.record(
       { timestampMs: time, changes: fc.array(change, { maxLength: 4 }) },
       { noNullPrototype: true },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(batch, (changes) => {
         expect(storeCodec.decodeBatch(storeCodec.encodeBatch(changes))).toStrictEqual(changes);
       }),
@@ -41,8 +41,8 @@ describe('the store codec', () => {
     expect(bytes.buffer.byteLength).toBe(bytes.length);
   });
 
-  it('gives every record of a snapshot back, never as an empty one', () => {
-    fc.assert(
+  it('gives every record of a snapshot back, never as an empty one', async () => {
+    await fc.assert(
       fc.property(record, (object) => {
         const bytes = storeCodec.encodeRecord(object);
         expect(bytes.length).toBeGreaterThan(0);

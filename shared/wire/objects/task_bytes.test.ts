@@ -1,5 +1,5 @@
 // Tasks that are joined from two parts agree with tasks that are encoded in one piece.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { objects } from '../../../test/support/arbitraries/objects.ts';
 import { collectGarbage } from '../../../test/support/garbage.ts';
@@ -24,8 +24,8 @@ const family = fc.tuple(objects.task.filter(isContainerTask), objects.task).map(
   return [joinParts(one, one), joinParts(one, { ...other, status }), stranger, other];
 });
 
-it('reads and writes the same tasks as the schema', () => {
-  fc.assert(
+it('reads and writes the same tasks as the schema', async () => {
+  await fc.assert(
     fc.property(family, (tasks) => {
       expect(bySchema.decode(taskList.encode(tasks))).toStrictEqual(tasks);
       expect(taskList.decode(bySchema.encode(tasks))).toStrictEqual(tasks);
@@ -35,10 +35,11 @@ it('reads and writes the same tasks as the schema', () => {
   );
 });
 
+const [sampledFamily = []] = await fc.sample(family, { seed: 1, numRuns: 1 });
+
 function siblings(message = ''): readonly Task[] {
-  const [tasks = []] = fc.sample(family, { seed: 1, numRuns: 1 });
   const status = { state: 'running', timestamp: 1, message, error: '', ports: [] } as const;
-  return tasks
+  return sampledFamily
     .slice(0, 2)
     .map((task) => ({ ...task, slot: 1, status, meta: { version: 1, createdAt: 1, updatedAt: 1 } }));
 }
@@ -74,9 +75,9 @@ it.each([127, 128, 16_383, 16_384, 2 ** 21])('frames a text of %i bytes', (lengt
   expect(bySchema.decode(taskList.encode(tasks))).toStrictEqual(tasks);
 });
 
-it('refuses damaged bytes, or reads them as the schema does', () => {
+it('refuses damaged bytes, or reads them as the schema does', async () => {
   const whole = taskList.encode(siblings());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
       const bytes = Buffer.from(whole).fill(byte, at, at + 1);
       let read: readonly Task[];

@@ -80,7 +80,7 @@ export function drawFaults(
 ): readonly Fault[] {
   const faults: Fault[] = [];
   const meanMs = 300 + random.next() * 1_200;
-  for (let at = from; ; ) {
+  for (let at = from; ;) {
     at += -Math.log(1 - random.next()) * meanMs;
     if (at >= to) {
       return faults;

@@ -14,9 +14,9 @@ export async function shorten<T>(
     runs += 1;
     return stillBreaks(candidate);
   };
-  for (let size = Math.ceil(faults.length / 2); size >= 1 && runs < MAX_RUNS; ) {
+  for (let size = Math.ceil(faults.length / 2); size >= 1 && runs < MAX_RUNS;) {
     let dropped = false;
-    for (let at = 0; at < faults.length && runs < MAX_RUNS; ) {
+    for (let at = 0; at < faults.length && runs < MAX_RUNS;) {
       const candidate = [...faults.slice(0, at), ...faults.slice(at + size)];
       if (await breaks(candidate)) {
         faults = candidate;

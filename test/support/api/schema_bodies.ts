@@ -1,7 +1,7 @@
 // Random request bodies after Docker's own API description: every field that it lists, with values of the right type, and now
 // and then of a wrong one.
 import { readFileSync } from 'node:fs';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 interface Schema {
   readonly $ref?: string;
@@ -67,7 +67,7 @@ function resolved(schema: Schema): Schema {
   return Object.assign({}, ...parts, { properties });
 }
 
-function fieldValue(schema: Schema, depth: number): Arbitrary<unknown> {
+function fieldValue(schema: Schema, depth: number): fc.Arbitrary<unknown> {
   const { type, enum: values, properties = {}, additionalProperties, items } = resolved(schema);
   const kind = typeof type === 'string' ? type : type?.find((one) => one !== 'null');
   if (values !== undefined) {
@@ -92,7 +92,7 @@ function fieldValue(schema: Schema, depth: number): Arbitrary<unknown> {
     : text;
 }
 
-function someFields(properties: Readonly<Record<string, Schema>>, depth: number): Arbitrary<object> {
+function someFields(properties: Readonly<Record<string, Schema>>, depth: number): fc.Arbitrary<object> {
   const field = fc
     .constantFrom(...Object.entries(properties))
     .chain(([name, schema]) =>
@@ -119,6 +119,6 @@ export function fieldsOf(definition: string): readonly string[] {
 }
 
 /** A few fields at a time, so that many bodies are right. */
-export function bodiesOf(definition: string): Arbitrary<object> {
+export function bodiesOf(definition: string): fc.Arbitrary<object> {
   return someFields(resolved({ $ref: `#/definitions/${definition}` }).properties ?? {}, 0);
 }

@@ -1,5 +1,5 @@
 // Arbitraries of the records of alerts.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CHANNEL_KINDS } from '../../../shared/model/alert.ts';
 import { count, text, texts } from './values.ts';
 

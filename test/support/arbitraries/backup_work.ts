@@ -1,5 +1,5 @@
 // Arbitraries of what a backup and a restore store.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BackupDetails, MadeBackup, RestoreDetails } from '../../../shared/model/volumes/backup_work.ts';
 import { id, list, record, text, time } from './values.ts';
 

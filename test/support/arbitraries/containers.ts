@@ -1,5 +1,5 @@
 // fast-check arbitraries for what a task is made from: container, mounts, resources, ports.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogDriver } from '../../../shared/model/cluster.ts';
 import type {
   ContainerSpec,

@@ -1,5 +1,5 @@
 // fast-check arbitraries for the modes of services, and for what the store keeps of jobs, moves and updates.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ServiceMode, ServiceVersion, TaskSpec, UpdateStatus } from '../../../shared/model/service.ts';
 import type { JobRun, Move, Rebalance, ScheduleStatus } from '../../../shared/model/service_progress.ts';
 import { type Arbitrary, amount, count, id, list, record, text, time } from './values.ts';

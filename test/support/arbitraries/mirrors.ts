@@ -1,5 +1,5 @@
 // Arbitraries of the record of a mirror, and of the operation that changes one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Meta } from '../../../shared/model/meta.ts';
 import type { MoveEnd } from '../../../shared/model/volumes/data_move.ts';
 import type { FormerNode, HeldVolume, Mirror, MirrorWork } from '../../../shared/model/volumes/mirror.ts';

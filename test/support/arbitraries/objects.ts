@@ -1,5 +1,5 @@
 // fast-check arbitraries for the model's objects: any value that the types allow and the wire can carry.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type {
   AcmeAccount,
   AcmeFailure,

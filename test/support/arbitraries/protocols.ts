@@ -1,5 +1,5 @@
 // fast-check arbitraries for the messages of the cluster protocols, beside those of the model's objects.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type {
   AgentMessage,
   AssignmentChange,

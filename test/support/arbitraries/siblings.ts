@@ -1,5 +1,5 @@
 // Random tasks in the forms that leave out what siblings share.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { OwnPart } from '../../../shared/model/task_parts.ts';
 import type { ListedTask } from '../../../shared/protocol/task_stream.ts';
 import { task } from './objects.ts';

@@ -1,6 +1,6 @@
 // fast-check arbitraries for single values as the model has them and the wire can carry: ids, texts, amounts,
 // times. Lists and maps are short, so that a property's thousand runs stay fast; numbers reach their extremes.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Annotations, Id, Labels } from '../../../shared/model/meta.ts';
 
 export type Arbitrary<T> = fc.Arbitrary<T>;

@@ -1,5 +1,5 @@
 // fast-check arbitraries for the endpoint views that nodes get.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type {
   NetworkView,
   ViewEncryption,

@@ -1,6 +1,6 @@
 // Random trees of files as tar archives, and GNU tar as the judge of what came out of them.
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EntryType, TarEntry } from '../../../shared/formats/tar/entry.ts';
 import { ARCHIVE_END, padding, tarEntry, writeHeader } from '../../../shared/formats/tar/writer.ts';
 

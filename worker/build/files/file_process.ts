@@ -24,7 +24,7 @@ function sendFrame(kind: number, body: Buffer): void {
   const head = Buffer.alloc(FRAME_HEAD_BYTES, kind);
   head.writeUInt32LE(body.length, 1);
   writeSync(OUTPUT, head);
-  for (let done = 0; done < body.length; ) {
+  for (let done = 0; done < body.length;) {
     done += writeSync(OUTPUT, body, done);
   }
 }

@@ -99,7 +99,7 @@ export class LayerFiles implements TarVisitor {
       return;
     }
     this.space.takeSync(bytes.length);
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       // Writing without a position is faster, so a position is only given after a hole.
       const position = offset + done === file.written ? null : offset + done;
       const length = writeSync(file.descriptor, bytes, done, bytes.length - done, position);

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   archiveOf,
@@ -52,26 +52,22 @@ describe.skipIf(process.getuid?.() !== 0)('a layer', () => {
     'unpacks as GNU tar unpacks it ($format)',
     async ({ format, seed }) => {
       const trees = fc.array(member, { minLength: 60, maxLength: 60 }).map(consistent);
-      const property = fc.asyncProperty(
-        trees,
-        fc.integer({ min: 300, max: 70_000 }),
-        async (tree, length) => {
-          const [judge, own, again, file] = [fresh('judge'), fresh('own'), fresh('again'), join(base, 'tar')];
-          const archive = archiveOf(tree);
-          writeFileSync(file, archive);
-          execFileSync('tar', ['-C', judge, ...ATTRIBUTES, '-xpf', file], { stdio: 'pipe' });
-          const expected = packed(judge);
-          await unpackLayer(inPieces(archive, length), own, signal);
-          expect(packed(own).equals(expected)).toBe(true);
+      const property = fc.property(trees, fc.integer({ min: 300, max: 70_000 }), async (tree, length) => {
+        const [judge, own, again, file] = [fresh('judge'), fresh('own'), fresh('again'), join(base, 'tar')];
+        const archive = archiveOf(tree);
+        writeFileSync(file, archive);
+        execFileSync('tar', ['-C', judge, ...ATTRIBUTES, '-xpf', file], { stdio: 'pipe' });
+        const expected = packed(judge);
+        await unpackLayer(inPieces(archive, length), own, signal);
+        expect(packed(own).equals(expected)).toBe(true);
 
-          execFileSync('tar', ['-C', judge, ...format, ...ATTRIBUTES, '-cf', file, TOP], { stdio: 'pipe' });
-          await unpackLayer(inPieces(readFileSync(file), length), again, signal);
-          // GNU tar's own format has no attributes and only whole seconds.
-          if (format[0] === '--format=posix') {
-            expect(packed(again).equals(expected)).toBe(true);
-          }
-        },
-      );
+        execFileSync('tar', ['-C', judge, ...format, ...ATTRIBUTES, '-cf', file, TOP], { stdio: 'pipe' });
+        await unpackLayer(inPieces(readFileSync(file), length), again, signal);
+        // GNU tar's own format has no attributes and only whole seconds.
+        if (format[0] === '--format=posix') {
+          expect(packed(again).equals(expected)).toBe(true);
+        }
+      });
       await fc.assert(property, { seed, numRuns: 1, endOnFailure: true });
     },
   );

@@ -49,7 +49,7 @@ async function* chunksOf(path: string): AsyncGenerator<Buffer> {
   const descriptor = openSync(path, 'r');
   try {
     const memory = Buffer.allocUnsafeSlow(READ_BYTES);
-    for (let length = 1; length > 0; ) {
+    for (let length = 1; length > 0;) {
       length = readSync(descriptor, memory, 0, READ_BYTES, null);
       yield memory.subarray(0, length);
     }

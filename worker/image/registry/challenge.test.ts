@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseChallenges } from './challenge.ts';
 
@@ -31,7 +31,7 @@ describe('WWW-Authenticate', () => {
     expect(read(header)).toEqual(challenges);
   });
 
-  it('is parsed with any valid names and values', () => {
+  it('is parsed with any valid names and values', async () => {
     const token = fc.stringMatching(/^[A-Za-z][A-Za-z0-9-]{0,9}$/).map((text) => text.toLowerCase());
     const value = fc.stringMatching(/^[\x20-\x7e]{0,20}$/);
     const challenge = fc.tuple(
@@ -40,7 +40,7 @@ describe('WWW-Authenticate', () => {
     );
     const written = fc.array(challenge, { maxLength: 5 });
     const space = fc.constantFrom('', ' ', '  ');
-    fc.assert(
+    await fc.assert(
       fc.property(written, space, (challenges, gap) => {
         const header = challenges
           .map(([scheme, parameters]) => {
@@ -58,8 +58,8 @@ describe('WWW-Authenticate', () => {
     );
   });
 
-  it('does not hang the parser if it is hostile', () => {
-    fc.assert(
+  it('does not hang the parser if it is hostile', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom('"', '\\', ' ', '=', 'a ', 'a="', 'a=b ', ',', 'a b='), (piece) => {
         expect(() => parseChallenges(piece.repeat((64 * 1024) / piece.length))).not.toThrow();
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ProxyRules, proxySettings } from './proxy.ts';
 
@@ -38,10 +38,10 @@ describe('NO_PROXY', () => {
     expect(isProxied(none, url)).toBe(proxied);
   });
 
-  it('excepts a domain and its subdomains, whatever else is in the list', () => {
+  it('excepts a domain and its subdomains, whatever else is in the list', async () => {
     const label = fc.stringMatching(/^[a-z][a-z0-9]{0,8}$/);
     const name = fc.array(label, { minLength: 2, maxLength: 4 }).map((labels) => labels.join('.'));
-    fc.assert(
+    await fc.assert(
       fc.property(name, label, fc.array(fc.string()), fc.nat(3), (domain, below, others, at) => {
         const none = others
           .map((text) => text.replaceAll(',', ''))

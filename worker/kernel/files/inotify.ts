@@ -57,7 +57,7 @@ export class RenameWatch {
 
   /** The kernel never splits an event. */
   private read(bytes: Buffer): void {
-    for (let at = 0; at + EVENT_BYTES <= bytes.length; ) {
+    for (let at = 0; at + EVENT_BYTES <= bytes.length;) {
       const [watch, mask, length] = [
         bytes.readInt32LE(at),
         bytes.readUInt32LE(at + 4),

@@ -134,7 +134,7 @@ export class NetlinkSocket {
     );
     const label = all[0]?.label ?? '';
     check(raw.send(this.fd, datagram, datagram.length, 0), 'send', label);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       for (const message of this.receive(label).filter(({ type }) => type === NLMSG_ERROR)) {
         const request = all[message.sequence - first];
         const { errno, reason } = decodeError(message);
@@ -185,7 +185,7 @@ export class NetlinkSocket {
     const datagram = this.encodeQuery(request);
     check(raw.send(this.fd, datagram, datagram.length, 0), 'send', request.label);
     const answers: Message[] = [];
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       const piece = pieceOf(request, this.sequence, this.receive(request.label));
       answers.push(...piece.messages);
       isOver = piece.isLast;
@@ -203,7 +203,7 @@ export class NetlinkSocket {
   async *pieces(request: Request): AsyncGenerator<readonly Message[], void> {
     await transferAside('send', this.fd, this.encodeQuery(request), request.label);
     const bytes = Buffer.allocUnsafe(RECEIVE_BYTES);
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       const length = await transferAside('recv', this.fd, bytes, request.label);
       const piece = pieceOf(request, this.sequence, decodeMessages(bytes.subarray(0, length)));
       isOver = piece.isLast;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encryptedMtu, encryptedPort } from './encrypted.ts';
 
@@ -13,8 +13,8 @@ describe('the room inside an encrypted packet', () => {
     expect(encryptedMtu(underlay, family)).toBe(inner);
   });
 
-  it('is used to the last byte that padding leaves, and never exceeded', () => {
-    fc.assert(
+  it('is used to the last byte that padding leaves, and never exceeded', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 576, max: 65_535 }), (underlay) => {
         const inside = encryptedMtu(underlay, 4) + 30;
         const sizeOf = (payload: number) => 20 + 16 + Math.ceil((payload + 2) / 4) * 4 + 16;

@@ -67,12 +67,7 @@ export interface RuleObject {
 }
 
 export type KernelObject =
-  | LinkObject
-  | AddressObject
-  | RouteObject
-  | NeighbourObject
-  | ForwardingObject
-  | RuleObject;
+  LinkObject | AddressObject | RouteObject | NeighbourObject | ForwardingObject | RuleObject;
 
 /** Objects by `keyOf`. */
 export type KernelState = ReadonlyMap<string, KernelObject>;

@@ -1,5 +1,5 @@
 // The desired state of a network's namespace as text, and what a change of the view changes in the kernel.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
 import { atOnce } from '../../../shared/async/slices.ts';
@@ -217,7 +217,7 @@ describe('the difference', () => {
     expect(changes).not.toContain('put route 10.5.0.0/24 table 254');
   });
 
-  it('leads from any state to any other', () => {
+  it('leads from any state to any other', async () => {
     const object = fc.oneof(
       fc.record({
         type: fc.constant('route' as const),
@@ -239,7 +239,7 @@ describe('the difference', () => {
       // No object hangs on a link that is not there.
       return new Map([...all].filter(([, item]) => !('link' in item) || all.has(`link ${item.link}`)));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(state, state, (from, to) => {
         const kernel = new Map<string, KernelObject>(from);
         for (const { action, object: item } of atOnce(diff(from, to))) {

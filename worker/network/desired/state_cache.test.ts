@@ -1,6 +1,6 @@
 // The desired state computed from the last one equals one computed from nothing, and each step names everything that
 // differs.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PortConfig } from '../../../shared/model/networks/endpoint.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
@@ -73,8 +73,8 @@ function lines(state: ReadonlyMap<string, KernelObject>): string[] {
 }
 
 describe('step by step', () => {
-  it('equals a state computed from nothing, and names what changes', () => {
-    fc.assert(
+  it('equals a state computed from nothing, and names what changes', async () => {
+    await fc.assert(
       fc.property(fc.array(turn, { minLength: 1, maxLength: 8 }), (turns) => {
         const memory = new NetworkStateCache();
         let kernel = new Map<string, KernelObject>();

@@ -170,7 +170,7 @@ function encodeResponse(
  */
 function* records(answers: readonly Answer[]): Generator<Buffer> {
   const written = encode({ type: 'response', answers: answers.map((answer) => ({ ...answer, name: '.' })) });
-  for (let at = HEADER_BYTES; at < written.length; ) {
+  for (let at = HEADER_BYTES; at < written.length;) {
     const end = at + RECORD_HEAD_BYTES + written.readUInt16BE(at + RECORD_HEAD_BYTES - DATA_LENGTH_BYTES);
     yield Buffer.concat([POINTER_TO_QUESTION, written.subarray(at + 1, end)]);
     at = end;

@@ -52,7 +52,7 @@ describe('the server', () => {
     upstreamUdp.bind({ fd: openSocket(homeNamespace(), 'udp', '127.0.0.1', UPSTREAM_PORT) });
     upstreamTcp = createServer((socket) => {
       socket.on('error', () => socket.destroy());
-      socket.on('data', (data) => socket.end(streamEncode(reply(streamDecode(data), false))));
+      socket.on('data', (data: Buffer) => socket.end(streamEncode(reply(streamDecode(data), false))));
     });
     upstreamTcp.listen({ fd: openSocket(homeNamespace(), 'tcp', '127.0.0.1', UPSTREAM_PORT) });
     resolver = open(['127.0.0.1']);
@@ -110,7 +110,7 @@ describe('the server', () => {
       const socket = connect(PORT, '127.0.0.1');
       let received = Buffer.alloc(0);
       socket.on('error', reject);
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         received = Buffer.concat([received, chunk]);
         if (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) {
           socket.destroy();

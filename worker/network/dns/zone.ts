@@ -9,8 +9,7 @@ import { ipv6Of } from '../desired/addressing.ts';
 
 /** `addresses` may hold both families. An empty answer to a known name means "no such type", never "no such name". */
 export type ZoneAnswer =
-  | { readonly known: true; readonly addresses: readonly string[] }
-  | { readonly known: false };
+  { readonly known: true; readonly addresses: readonly string[] } | { readonly known: false };
 
 export type Asker = Pick<AttachRequest, 'taskId' | 'checks' | 'stack'>;
 

@@ -1,7 +1,7 @@
 // Keys and SPIs of encrypted networks: fixed vectors, because a change would cut nodes of two releases off from each
 // other, and the properties that make them safe.
 import { createHmac } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type End, pairKey, spiOf } from './derive.ts';
 
@@ -43,13 +43,13 @@ describe('the SPI', () => {
     expect(Math.floor(spiOf(7, one, other) / 2 ** 13) % 4).toBe(7 % 4);
   });
 
-  it('is not reserved, and never equals that of another sender or live epoch', () => {
+  it('is not reserved, and never equals that of another sender or live epoch', async () => {
     const end = fc.record({
       nodeId: fc.string(),
       incarnation: fc.string(),
       overlayIndex: fc.integer({ min: 1, max: 65_279 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1 }), end, end, end, (epoch, receiver, sender, rival) => {
         const spis = [epoch, epoch + 1, epoch + 2].map((live) => spiOf(live, sender, receiver));
         expect(new Set(spis).size).toBe(3);

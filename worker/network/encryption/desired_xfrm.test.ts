@@ -1,5 +1,5 @@
 // The desired associations and policies of a node as text, and the order of changes when keys rotate.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../shared/random.ts';
 import type { XfrmPolicy, XfrmState } from '../../kernel/netlink/xfrm.ts';
@@ -43,7 +43,7 @@ const lines = (before: typeof nothing, after: DesiredXfrm, kept = false) =>
   describeChanges(diffEncryption(before, after, () => kept)).map((line) => line.replace(/0x\w+/g, 'SPI'));
 
 describe('the desired state', () => {
-  it('does not depend on what the planner has seen before', () => {
+  it('does not depend on what the planner has seen before', async () => {
     const peer = fc.constantFrom(
       node(2),
       node(2, 'f'.repeat(16)),
@@ -57,7 +57,7 @@ describe('the desired state', () => {
       keys: fc.constantFrom(keys.slice(0, 2), [key(1), key(2)]),
       sending: fc.constantFrom(1, 2),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(turn.map(input), { maxLength: 20, size: 'max' }), (turns) => {
         const planner = new XfrmPlanner();
         expect(turns.map((one) => planner.plan(one))).toEqual(turns.map(desiredXfrm));
@@ -184,8 +184,8 @@ describe('a change', () => {
   });
 });
 
-it('in a whole cluster over rotations, no two live associations share address and SPI, and no two share a key', () => {
-  fc.assert(
+it('in a whole cluster over rotations, no two live associations share address and SPI, and no two share a key', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 2, max: 6 }),
       fc.integer({ min: 1, max: 9 }),

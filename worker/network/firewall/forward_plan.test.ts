@@ -1,5 +1,5 @@
 // Properties of the parser and the plan, for any FORWARD chain.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planOpening } from './forward_plan.ts';
 import { parseLegacy, parseNft } from './rules.ts';
@@ -26,7 +26,7 @@ const legacy = (rules: readonly (readonly (readonly string[])[])[]) =>
     `-P FORWARD DROP\n-N DOCKER-USER\n${rules.map(([a, b]) => `-A FORWARD ${a?.[0]} ${b?.[0]}\n`).join('')}`,
   );
 
-it('both kinds of listing give the same rules', () => {
+it('both kinds of listing give the same rules', async () => {
   const property = fc.property(lines, (rules) => {
     const body = rules.map(([a, b]) => `\t\t${a[1]} counter ${b[1]} # handle 1\n`).join('');
     const expected = legacy(rules)
@@ -35,10 +35,10 @@ it('both kinds of listing give the same rules', () => {
     expect(expected).toHaveLength(rules.length);
     expect(parseNft(`\tchain FORWARD {\n${body}\t}\n`).get('FORWARD')?.rules).toEqual(expected);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-it('one change settles the chain, and removes no filter', () => {
+it('one change settles the chain, and removes no filter', async () => {
   const property = fc.property(lines, (rules) => {
     const chains = new Map(legacy(rules));
     const plan = planOpening(chains);
@@ -46,5 +46,5 @@ it('one change settles the chain, and removes no filter', () => {
     expect(plan.removed.filter((rule) => rule.verdict !== 'accept')).toEqual([]);
     expect(planOpening(chains.set('FORWARD', { policy: 'drop', rules: plan.rules }))).toBeUndefined();
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

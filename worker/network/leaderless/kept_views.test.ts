@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../shared/log.ts';
 import type { NetworkView } from '../../../shared/model/networks/view.ts';
@@ -96,7 +96,7 @@ describe('the kept views', () => {
 describe('the file of a view', () => {
   const text = encodeView(viewAt(1));
 
-  it('keeps any name', () => {
+  it('keeps any name', async () => {
     const property = fc.property(
       fc.string({ unit: fc.constantFrom('a', '\n', '"', 'é', '\ud800') }),
       (name) => {
@@ -104,10 +104,10 @@ describe('the file of a view', () => {
         expect(decodeFile(Buffer.from(encodeView(view)).toString())).toEqual(view);
       },
     );
-    fc.assert(property, { seed: 74 });
+    await fc.assert(property, { seed: 74 });
   });
 
-  it('is refused if a part is missing or changed', () => {
+  it('is refused if a part is missing or changed', async () => {
     const property = fc.property(
       fc.nat(text.length - 1),
       fc.nat(text.length),
@@ -118,7 +118,7 @@ describe('the file of a view', () => {
         expect(() => decodeFile(damaged)).toThrow(/checksum is wrong|format is unknown/);
       },
     );
-    fc.assert(property, { seed: 74 });
+    await fc.assert(property, { seed: 74 });
   });
 
   it('is refused in another format', () => {

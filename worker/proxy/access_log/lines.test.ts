@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type LoggedRequest, parseRequest, requestText } from '../../../shared/api/request_line.ts';
 import { readLine } from './lines.ts';
@@ -46,7 +46,7 @@ it('counts dropped lines, and skips those of no service', () => {
   expect(read(line('LR 404').replace('web|route', '-|-'))).toBeUndefined();
 });
 
-it('makes one printable line of any path, which gives its fields back', () => {
+it('makes one printable line of any path, which gives its fields back', async () => {
   const bytes = fc.uint8Array().map((data) => `/${Buffer.from(data).toString('latin1')}`);
   const property = fc.property(bytes, (path) => {
     const request = read(line('SH 502', SERVER, path));
@@ -54,5 +54,5 @@ it('makes one printable line of any path, which gives its fields back', () => {
     expect(text).toMatch(/^[ -~]+$/);
     expect(parseRequest(text)).toEqual(request);
   });
-  fc.assert(property, { seed: 71 });
+  await fc.assert(property, { seed: 71 });
 });

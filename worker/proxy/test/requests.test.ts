@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HEALTH_PATH } from '../rules/well_known.ts';
 import {
@@ -334,7 +334,7 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     const usual = await certificate('usual', 'a.test');
     const pieces = [...' \t\n\r\0;\\#"\'$,(){}@*é', '<<', 'a', ';clear map routes.map;', '\nbackend b0\n'];
     const texts = fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength: 6 });
-    const samples = [...new Set(fc.sample(texts, { seed: 1, numRuns: 40 }))];
+    const samples = [...new Set(await fc.sample(texts, { seed: 1, numRuns: 40 }))];
     const base = route('a.test', 'web', web);
     const routes = samples.flatMap((text) => [
       route(`a.test/${text}`, text, { taskId: text, address: odd.address, port: PORT }),

@@ -1,5 +1,5 @@
 // The rules of a domain in the real HAProxy, but for the guards.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { HEADERS_MAX_BYTES, PAGE_MAX_BYTES } from '../rules/answers.ts';
 import {
@@ -180,7 +180,7 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
     const pieces = [...' \t;\\#"\'$,(){}@*|-%:é', '<<', '%[src]', '$PATH', '\\1', ';clear map logins.map;'];
     const texts = fc.string({ unit: fc.constantFrom(...pieces), minLength: 1, maxLength: 8 });
     const names = fc.string({ unit: fc.constantFrom(..."!#$%&'*+.^_`|~-a"), minLength: 1, maxLength: 4 });
-    const samples = fc.sample(fc.record({ text: texts, name: names }), { seed: 1, numRuns: 25 });
+    const samples = await fc.sample(fc.record({ text: texts, name: names }), { seed: 1, numRuns: 25 });
     const prefixOf = (text: string) => `/${encodeURI(text).replaceAll('#', '%23')}`;
     const pageOf = (text: string) => `${text}\n\n\0${text}\r\n`;
     const routesOf = (mark: string) =>

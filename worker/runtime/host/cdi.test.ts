@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { DeviceRequest } from '../host_options.ts';
@@ -72,7 +72,7 @@ describe('CDI devices', () => {
     );
   });
 
-  it('a file with anything in it is read or refused', () => {
+  it('a file with anything in it is read or refused', async () => {
     const names = ['kind', 'devices', 'name', 'containerEdits', 'env', 'hooks', 'mounts', 'additionalGids'];
     const value = fc.letrec((tie) => ({
       any: fc.oneof(
@@ -82,7 +82,7 @@ describe('CDI devices', () => {
         fc.dictionary(fc.constantFrom(...names), tie('any'), { maxKeys: 4 }),
       ),
     })).any;
-    fc.assert(
+    await fc.assert(
       fc.property(value, (file) => {
         try {
           expect(readDescription(file).kind).toContain('/');

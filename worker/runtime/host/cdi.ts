@@ -21,12 +21,7 @@ const HOOKS = [
 ] as const;
 
 export type HookName =
-  | 'prestart'
-  | 'createRuntime'
-  | 'createContainer'
-  | 'startContainer'
-  | 'poststart'
-  | 'poststop';
+  'prestart' | 'createRuntime' | 'createContainer' | 'startContainer' | 'poststart' | 'poststop';
 
 export interface CdiNode {
   readonly source: string;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseProcesses, psOptions } from './process_list.ts';
 
@@ -31,9 +31,9 @@ describe('the table of ps', () => {
     expect(() => parseProcesses('CMD\nsh\n', new Set([7]))).toThrow("Couldn't find PID field");
   });
 
-  it('never has another number of columns than titles', () => {
+  it('never has another number of columns than titles', async () => {
     const cell = fc.stringMatching(/^[!-~]{1,5}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(cell, { maxLength: 4 }),
         fc.array(fc.array(cell, { minLength: 1 })),

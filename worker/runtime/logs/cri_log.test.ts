@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MAX_LOG_LINE_BYTES } from '../../../shared/protocol/logs.ts';
 import { type LogLine, LogParser, parseLogLine, RUN_MARK } from './cri_log.ts';
@@ -48,8 +48,8 @@ describe('conmon log lines', () => {
     next: fc.constantFrom('more', 'more', 'look', 'run', 'file'),
   });
 
-  it('returns every byte of every run, in chunks of any size', () => {
-    fc.assert(
+  it('returns every byte of every run, in chunks of any size', async () => {
+    await fc.assert(
       fc.property(
         fc.array(write, { maxLength: 30 }),
         fc.integer({ min: 1, max: 40 }),
@@ -105,7 +105,7 @@ describe('conmon log lines', () => {
 /** Writes output as conmon does: each line is a piece, and the last one is marked if it has no line feed. */
 function asConmon(stream: string, bytes: Buffer): Buffer {
   const lines: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = bytes.indexOf('\n', at);
     const tag = end < 0 ? 'P' : 'F';
     const data = bytes.subarray(at, end < 0 ? undefined : end);

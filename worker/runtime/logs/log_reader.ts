@@ -180,7 +180,7 @@ class LogCursor {
     signal: AbortSignal,
     bytes: number,
   ): AsyncGenerator<readonly LogLine[], void, undefined> {
-    for (let left = bytes; this.current !== undefined && left > 0 && !signal.aborted; ) {
+    for (let left = bytes; this.current !== undefined && left > 0 && !signal.aborted;) {
       const wanted = Math.min(CHUNK_BYTES, left);
       const { bytesRead } = await this.current.handle.read(this.buffer, 0, wanted, this.position);
       if (bytesRead === 0) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { findIdMap } from './subordinate_ids.ts';
 
@@ -26,7 +26,7 @@ it.each([
   expect(() => findIdMap(wish, FILES)).toThrow(words);
 });
 
-it("no file gives containers the ids of the host's accounts", () => {
+it("no file gives containers the ids of the host's accounts", async () => {
   const field = fc.oneof(fc.string(), fc.integer({ min: -1, max: 200_000 }));
   const property = fc.property(field, field, (first, count) => {
     let uid: number;
@@ -38,5 +38,5 @@ it("no file gives containers the ids of the host's accounts", () => {
     }
     expect(uid).toBeGreaterThan(65_535);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger as log } from '../../../shared/log.ts';
@@ -379,7 +379,7 @@ it('no prune deletes what a service has written, but for caches and volumes of o
   expect(await volumes.prune(() => true, NEVER)).toMatchObject({ kept: ['bound-file', 'of-n1', 'uploads'] });
 });
 
-it('reads a note that it wrote, and nothing else as one', () => {
+it('reads a note that it wrote, and nothing else as one', async () => {
   const flag = fc.constant(true);
   const note = fc.record(
     {
@@ -392,7 +392,7 @@ it('reads a note that it wrote, and nothing else as one', () => {
     },
     { requiredKeys: ['mark', 'place'] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(note, fc.jsonValue(), (one, other) => {
       expect(readNote(JSON.parse(JSON.stringify(one)))).toEqual(one);
       expect(readNote({ ...one, mark: other })).toBeUndefined();

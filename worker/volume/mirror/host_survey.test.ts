@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MIB } from '../../../shared/model/volumes/mirror.ts';
 import { keptDisk } from '../../../test/support/mirrored_disks.ts';
@@ -42,7 +42,7 @@ it('names the file that forbids a module, unless another hides it or the module 
   expect(bans).toEqual([{ module: 'esp4', file: '/etc/modprobe.d/guard.conf' }]);
 });
 
-it('a line forbids its own module, whatever stands beside it', () => {
+it('a line forbids its own module, whatever stands beside it', async () => {
   const lines = fc.array(
     fc.constantFrom(
       { text: 'blacklist esp4', module: 'esp4' },
@@ -60,7 +60,7 @@ it('a line forbids its own module, whatever stands beside it', () => {
     const found = bannedBy(all.map(({ text }) => text).join('\n'));
     expect(new Set(found)).toEqual(new Set(all.map(({ module }) => module).filter(Boolean)));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it.each([

@@ -1,5 +1,5 @@
 // Reads texts in the form in which the kernel writes /proc/drbd.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { statusIn } from './proc_drbd.ts';
 
@@ -87,7 +87,7 @@ function textOf({
   ].join('');
 }
 
-it('each device has its own state, whatever stands beside it', () => {
+it('each device has its own state, whatever stands beside it', async () => {
   const property = fc.property(devices, minor, (all, asked) => {
     const one = all.find((each) => each.minor === asked && each.isConfigured);
     expect(statusIn(HEAD + all.map(textOf).join(''), asked)).toEqual(
@@ -102,10 +102,10 @@ it('each device has its own state, whatever stands beside it', () => {
       },
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-it('a text that breaks off gives no other state', () => {
+it('a text that breaks off gives no other state', async () => {
   const property = fc.property(device, fc.nat(200), (one, length) => {
     const text = textOf(one);
     const status = statusIn(text.slice(0, length), one.minor);
@@ -113,5 +113,5 @@ it('a text that breaks off gives no other state', () => {
       expect(statusIn(text, one.minor)).toEqual({ ...status, leftBytes: one.leftKiB * 1024 });
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

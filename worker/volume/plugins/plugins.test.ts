@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EXTERNAL_LABEL } from '../../../shared/api/stack_names.ts';
 import { silentLogger } from '../../../shared/log.ts';
@@ -233,13 +233,13 @@ describe('a volume of a plugin', () => {
 });
 
 describe('texts of a plugin', () => {
-  it('name a socket by its absolute path, or none', () => {
+  it('name a socket by its absolute path, or none', async () => {
     const content = fc.oneof(
       fc.string(),
       fc.json(),
       fc.string().map((rest) => `unix://${rest}`),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom('a.spec', 'a.json'), content, (path, text) => {
         expect(socketIn(path, text) ?? '/').toMatch(/^\//);
       }),
@@ -247,8 +247,8 @@ describe('texts of a plugin', () => {
     );
   });
 
-  it('lose any value of an option', () => {
-    fc.assert(
+  it('lose any value of an option', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 4 }), fc.string(), (secret, around) => {
         expect(withoutValues(`${around}${secret}${around}`, { k: secret })).not.toContain(secret);
       }),

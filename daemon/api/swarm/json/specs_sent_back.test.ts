@@ -1,6 +1,6 @@
 // A client reads a spec, changes one thing in it and sends it back. The rest must be what is stored, or scaling a service
 // would replace its tasks: also where it was made by a client that says nothing in another way.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   FULL_CONFIG_SPEC,
@@ -48,27 +48,27 @@ function expectSame<Spec>(json: unknown, read: (json: Fields) => Spec, write: (s
   expect(read(new Fields(answer, 'Spec'))).toEqual(stored);
 }
 
-it('a service’s spec that comes back is the one that is stored', () => {
+it('a service’s spec that comes back is the one that is stored', async () => {
   // Older managers stored driver options of an endpoint.
   const networks = [{ Target: 'net1', Aliases: ['www'], DriverOpts: { a: 'b' } }];
   const template = { ...FULL_SERVICE_SPEC.TaskTemplate, Networks: networks };
   const sample = { ...FULL_SERVICE_SPEC, TaskTemplate: template };
-  fc.assert(
+  await fc.assert(
     fc.property(emptied(sample), (json) => expectSame(json, readServiceSpec, writeServiceSpec)),
     { seed: 1, numRuns: 1_000 },
   );
 });
 
-it('so is that of a config', () => {
+it('so is that of a config', async () => {
   const write = (spec: ReturnType<typeof readConfigSpec>) => writeConfig(config({ id: 'c', spec }))['Spec'];
-  fc.assert(
+  await fc.assert(
     fc.property(emptied(FULL_CONFIG_SPEC), (json) => expectSame(json, readConfigSpec, write)),
     { seed: 1 },
   );
 });
 
-it('and that of the swarm', () => {
-  fc.assert(
+it('and that of the swarm', async () => {
+  await fc.assert(
     fc.property(emptied(FULL_SWARM_SPEC), (json) => {
       let present = cluster().spec;
       const read = (fields: Fields) => {

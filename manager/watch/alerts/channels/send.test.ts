@@ -1,7 +1,7 @@
 // Each kind of channel, against servers that the tests start on loopback.
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { errorMessage } from '../../../../shared/errors.ts';
 import { CHANNEL_KINDS, type ChannelKind } from '../../../../shared/model/alert.ts';
@@ -134,10 +134,10 @@ describe('a channel on the web', () => {
     expect(got).toMatchObject([{ method: 'GET', url: '/ping', body: '' }]);
   });
 
-  it('names and log lines stay text, within the limits of each service', () => {
+  it('names and log lines stay text, within the limits of each service', async () => {
     const piece = fc.oneof(fc.constantFrom(MARKUP, '`', '<', '😀', '"'), fc.string({ unit: 'binary' }));
     const text = fc.tuple(piece, fc.integer({ min: 1, max: 900 })).map(([one, times]) => one.repeat(times));
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.array(text, { minLength: 1, maxLength: 8 }), (name, problems) => {
         const jsonOf = (type: 'ntfy' | 'slack' | 'discord') =>
           JSON.stringify(requestOf(type, 'https://a.test/b', letterOf(name, problems)).json);
@@ -329,7 +329,7 @@ describe('an address', () => {
     expect(errorMessage(problemOf('ntfy', 'http://a.test/b', tls.cert))).toContain('has no use');
   });
 
-  it('is taken or refused, and never repeated', () => {
+  it('is taken or refused, and never repeated', async () => {
     const parts = fc.constantFrom(
       'https://',
       'smtp://',
@@ -347,7 +347,7 @@ describe('an address', () => {
     const address = fc.array(
       fc.oneof({ arbitrary: parts, weight: 9 }, { arbitrary: fc.string(), weight: 1 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...CHANNEL_KINDS), address, (type, pieces) => {
         const problem = problemOf(type, pieces.join(''));
         expect<unknown>(problem ?? { code: 'bad-channel' }).toMatchObject({ code: 'bad-channel' });

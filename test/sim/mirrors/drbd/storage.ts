@@ -46,9 +46,7 @@ export interface Party {
 }
 
 export type Verdict<T> =
-  | 'equal'
-  | 'refused'
-  | { readonly source: T; readonly target: T; readonly isFull: boolean };
+  'equal' | 'refused' | { readonly source: T; readonly target: T; readonly isFull: boolean };
 
 /** The handshake of two attached disks. */
 export function compare<T extends Party>(one: T, other: T): Verdict<T> {

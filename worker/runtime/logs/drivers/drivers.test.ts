@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { unzipSync } from 'node:zlib';
 import { decode, ExtData, encode } from '@msgpack/msgpack';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../shared/clock.ts';
 import { seededRandom } from '../../../../shared/random.ts';
@@ -40,7 +40,7 @@ function send(sink: LogSink, ...texts: readonly string[]): Promise<void> {
   return sink.send(texts.map(message), new AbortController().signal);
 }
 
-it('a long line becomes numbered parts of whole characters', () => {
+it('a long line becomes numbered parts of whole characters', async () => {
   const property = fc.property(fc.string({ unit: 'binary' }), fc.nat(3_000), (unit, times) => {
     const parts = new MessageCutter(tools.random).cut(message(unit.repeat(times)));
     expect(parts.map(({ data }) => data.toString()).join('')).toBe(unit.repeat(times));
@@ -49,7 +49,7 @@ it('a long line becomes numbered parts of whole characters', () => {
       expect([part?.ordinal ?? 1, part?.isLast ?? true]).toEqual([at + 1, at === parts.length - 1]);
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 it.each([

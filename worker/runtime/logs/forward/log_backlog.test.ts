@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LogParser } from '../cri_log.ts';
 import { logLimits } from '../log_options.ts';
@@ -31,7 +31,7 @@ function bed() {
   return { backlog, onGap, path, write, read };
 }
 
-it('a new parser goes on from what the last one held, at any byte', () => {
+it('a new parser goes on from what the last one held, at any byte', async () => {
   const piece = fc.tuple(fc.constantFrom('stdout', 'stderr'), fc.constantFrom('F', 'P'), fc.string());
   const property = fc.property(fc.array(piece), fc.nat(), (pieces, place) => {
     const bytes = Buffer.from(pieces.map((words) => `${TIME} ${words.join(' ')}\n`).join(''));
@@ -45,7 +45,7 @@ it('a new parser goes on from what the last one held, at any byte', () => {
     ];
     expect(lines.flat()).toEqual([...whole.add(bytes), ...whole.end()]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it('the end of a removed file is read, and a file that was missed is reported', async () => {

@@ -10,7 +10,7 @@ export async function receiver(place: { readonly path?: string; readonly tls?: T
   const chunks: Buffer[] = [];
   const sockets: Socket[] = [];
   const accept = (socket: Socket): void => {
-    sockets.push(socket.on('data', (chunk) => chunks.push(chunk)).on('error', () => undefined));
+    sockets.push(socket.on('data', (chunk: Buffer) => chunks.push(chunk)).on('error', () => undefined));
   };
   const server = place.tls === undefined ? createServer(accept) : createTlsServer(place.tls, accept);
   onTestFinished(() => {
