@@ -10,7 +10,7 @@ die() { printf 'fetch-node: %s\n' "$*" >&2; exit 1; }
 [ $# -ge 1 ] && [ $# -le 3 ] || die "usage: deploy/fetch-node.sh FOLDER [MAJOR [amd64|arm64]]"
 folder=$1
 major=${2:-}
-[[ $major =~ ^[0-9]*$ ]] || die "$major is no release line of Node.js: give a number such as 24"
+[[ $major =~ ^[0-9]*$ ]] || die "$major is no release line of Node.js: give a number such as 26"
 command -v curl >/dev/null || die "curl is missing: apt install curl ca-certificates"
 processor=${3:-$(uname -m)}
 case $processor in

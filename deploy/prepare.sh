@@ -11,9 +11,9 @@ say() { printf '\033[1m==>\033[0m %s\n' "$*"; }
 die() { printf 'prepare: %s\n' "$*" >&2; exit 1; }
 
 [ "$(id -u)" = 0 ] || die "must run as root: skein makes namespaces, mounts and cgroups (try: sudo $0)"
-command -v node >/dev/null || die "node is missing: install Node.js 20.19 or later with npm, then run this again"
-node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' ||
-  die "node $(node --version) is too old: 20.19 or later is needed"
+command -v node >/dev/null || die "node is missing: install Node.js 26 or later with npm, then run this again"
+node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' ||
+  die "node $(node --version) is too old, and 26 or later is needed: run deploy/fetch-node.sh /usr/local"
 
 packages=(runc crun conmon nftables iproute2 busybox-static procps util-linux curl ca-certificates tini rsync libbz2-1.0 liblzma5 libzstd1)
 # Containers are confined by AppArmor where the kernel has it.
@@ -101,7 +101,7 @@ if [ "${1:-}" = --test ]; then
   deploy/soak-images.sh gitea postgres-debian12 || say "the images of Gitea cannot be made: the short soak will be skipped"
   deploy/firewall-root.sh || say "ufw and firewalld cannot be unpacked: their tests will be skipped"
   deploy/sshd.sh || say "sshd cannot be unpacked: the tests of grants by ssh will be skipped"
-  for tool in docker-29:docker-cli=29 buildx:docker-buildx=0.34 compose-5:docker-compose=5 traefik-3:traefik=3 rclone-1:rclone=1 restic-18:restic=0.18 node-18:nodejs=18 node-26:nodejs=26; do
+  for tool in docker-29:docker-cli=29 buildx:docker-buildx=0.34 compose-5:docker-compose=5 traefik-3:traefik=3 rclone-1:rclone=1 restic-18:restic=0.18 node-18:nodejs=18; do
     deploy/conda-tool.sh "${tool%:*}" "${tool#*:}" || say "micromamba is missing or cannot install ${tool#*:}: its tests will be skipped"
   done
 fi

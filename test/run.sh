@@ -86,16 +86,6 @@ await_simulator() {
   count sim "$(cat "$reports/sim.status" 2>/dev/null || echo 1)"
 }
 
-# HTTP and HTTP/2 differ most between versions of Node.js. So their tests also run on the newest long-term one, which is
-# conda-forge's build here.
-newest_node=/var/cache/skein-test/node-26
-on_newest_node() {
-  [ -x "$newest_node/bin/node" ] || { skip 'tests on Node.js 26' 'micromamba cannot install it here'; return; }
-  mkdir "$reports/bin" && ln -s "$newest_node/bin/node" "$reports/bin/node"
-  PATH=$reports/bin:$PATH suite node-26-unit 300 --config vitest.config.ts shared/rpc/
-  PATH=$reports/bin:$PATH suite node-26-cluster 300 --config test/cluster.config.ts test/compat/any_node.test.ts
-}
-
 generated_code_is_current() { npm run --silent generate:check; }
 scripts_parse() { local script; for script in deploy/*.sh deploy/lab-vm/*.sh deploy/lab-vm/boot deploy/lab-vm/skeind deploy/debian/p* test/*.sh .ci/run; do bash -n "$script" || return 1; done; }
 
@@ -151,7 +141,6 @@ usual_run() {
   if_machines 'tests on the mixed lab' suite mixed-lab 1800 --config test/lab.config.ts main_job
   # The tests together weigh as much as one of their daemons (deploy/lab-common.sh). With less, their clients starve.
   SESSION_NICE=-10 suite cluster 3600 --config test/cluster.config.ts
-  on_newest_node
   await_simulator
 }
 

@@ -55,8 +55,7 @@ export class RequestPrinter {
     }
     for (const { Task, Text } of lines) {
       const request = parseRequest(Text);
-      const tally = this.tallies.get(Task.ServiceName) ?? new Tally();
-      this.tallies.set(Task.ServiceName, tally);
+      const tally = this.tallies.getOrInsert(Task.ServiceName, new Tally());
       if (request !== undefined) {
         tally.add(request);
       }

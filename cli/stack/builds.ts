@@ -11,7 +11,6 @@ import { atPlace } from './compose/errors.ts';
 import type { LoadedProject } from './compose/load.ts';
 import type { Build, Project } from './compose/project.ts';
 import { builtName, type ChosenImage, isAtHand } from './images.ts';
-import { groupBy } from './model.ts';
 import { compareBuild, type Recipe, recipeLabel, recipeOf } from './same_build.ts';
 import { ulimitsOf } from './specs/container.ts';
 
@@ -52,7 +51,7 @@ export async function buildAll(
   const nodeId = (await context.api.get<Info>('/info')).Swarm?.NodeID ?? '';
   const images = new Map<string, ChosenImage>();
   const recipes = new Map<string, Recipe>();
-  for (const group of groupBy(builds, ([, build]) => JSON.stringify(build)).values()) {
+  for (const group of Map.groupBy(builds, ([, build]) => JSON.stringify(build)).values()) {
     const names = [...new Set(group.flatMap(([key]) => project.services[key]?.image ?? []))];
     let built: Built | undefined;
     for (const [key, build] of group) {

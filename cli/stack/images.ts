@@ -10,15 +10,7 @@ import { imageVolumes, makerOf } from '../image/declared_volumes.ts';
 import { imagePath } from '../image/reference.ts';
 import { pinImage } from '../service/spec/resolve.ts';
 import type { Project } from './compose/project.ts';
-import {
-  groupBy,
-  IMAGE_ID_LABEL,
-  IMAGE_LABEL,
-  mountsOf,
-  SILENT,
-  serviceName,
-  volumeLabels,
-} from './model.ts';
+import { IMAGE_ID_LABEL, IMAGE_LABEL, mountsOf, SILENT, serviceName, volumeLabels } from './model.ts';
 import { accepting, callEach } from './read_cluster.ts';
 
 export interface ChosenImage {
@@ -82,7 +74,7 @@ export async function resolveImages(
   const { api, env } = context;
   const chosen = new Map<string, ChosenImage>();
   await callEach(
-    groupBy(keys, (key) => project.services[key]?.image ?? ''),
+    Map.groupBy(keys, (key) => project.services[key]?.image ?? ''),
     async ([name, users]) => {
       const id = await madeImageId(api, name);
       // The check of the whole plan names a refused image together with all else.

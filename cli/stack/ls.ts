@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { text } from '../flags/flag.ts';
 import { printList } from '../format/list.ts';
 import { enterFolder } from './daily/target.ts';
-import { groupBy, isOneOff, STACK_LABEL } from './model.ts';
+import { isOneOff, STACK_LABEL } from './model.ts';
 
 const COLUMNS = {
   headers: { Name: 'NAME', Services: 'SERVICES' },
@@ -25,7 +25,7 @@ export const command = defineCommand({
     await enterFolder(context);
     const services = await api.get<readonly Service[]>('/services', { filters: { label: [STACK_LABEL] } });
     const lasting = services.filter(({ Spec }) => !isOneOff(Spec));
-    const rows = [...groupBy(lasting, ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '')]
+    const rows = [...Map.groupBy(lasting, ({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? '')]
       .map(([Name, { length }]) => ({ Name, Services: String(length) }))
       .sort((a, b) => naturalOrder(a.Name, b.Name));
     printList(stdout, COLUMNS, { format, quiet: false }, rows);

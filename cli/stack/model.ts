@@ -208,19 +208,6 @@ export function ofSlot(source: string, slot: number): string {
   return source.replace(/\{\{ ?\.Task\.Slot ?\}\}/, String(slot));
 }
 
-export function groupBy<T>(
-  items: Iterable<T>,
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? [];
-    group.push(item);
-    groups.set(keyOf(item), group);
-  }
-  return groups;
-}
-
 export function without(labels: Labels | undefined, key: string): Labels {
   return Object.fromEntries(Object.entries(labels ?? {}).filter(([name]) => name !== key));
 }

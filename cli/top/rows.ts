@@ -84,8 +84,8 @@ export function rowsOf({ nodes, services, tasks, figures, domains, findings }: S
   const Tasks = tasks
     .filter((task) => !['shutdown', 'remove'].includes(task.DesiredState) || hasJustFailed(task, now))
     .map((task) => taskRow(task, names, taskUse.get(task.ID), now));
-  const ofService = grouped(Tasks, ({ ServiceID }) => ServiceID);
-  const onNode = grouped(tasks.filter(holdsResources), ({ NodeID = '' }) => NodeID);
+  const ofService = Map.groupBy(Tasks, ({ ServiceID }) => ServiceID);
+  const onNode = Map.groupBy(tasks.filter(holdsResources), ({ NodeID = '' }) => NodeID);
   const nodeFault = (node: SwarmNode) =>
     faultText(findings.filter((finding) => isAboutNode(finding, { ID: node.ID, Name: nameOf(node) })));
   const serviceFault = ({ ID, Spec: { Name } }: Service) =>
@@ -208,14 +208,4 @@ function stateOf({ Status, Spec, ManagerStatus, DrainDeadline }: SwarmNode): str
 
 function sum<T>(items: readonly T[], amount: (item: T) => number | null | undefined): number {
   return items.reduce((total, item) => total + (amount(item) ?? 0), 0);
-}
-
-function grouped<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item)) ?? [];
-    group.push(item);
-    groups.set(keyOf(item), group);
-  }
-  return groups;
 }

@@ -39,9 +39,7 @@ function volumeMountsIn(view: ReadView): ReadonlyMap<string, readonly Mount[]> {
   const found = new Map<string, Mount[]>();
   for (const { spec } of view.all('service')) {
     for (const mount of spec.task.container.mounts.filter(({ type }) => type === 'volume')) {
-      const all = found.get(mount.source) ?? [];
-      all.push(mount);
-      found.set(mount.source, all);
+      found.getOrInsert(mount.source, []).push(mount);
     }
   }
   return found;

@@ -64,8 +64,7 @@ export class Judge {
 
   private failuresOf({ id, spec }: Service, tasks: readonly Task[], since: number): readonly Task[] {
     const mustRun = !isJob(spec.mode) && (spec.task.restart?.condition ?? 'any') === 'any';
-    const known = this.failures.get(id) ?? new Map<Id, Task>();
-    this.failures.set(id, known);
+    const known = this.failures.getOrInsert(id, new Map());
     for (const task of tasks) {
       const isFailure = hasFailed(task) || (mustRun && task.status.state === 'complete');
       if (isFailure && task.meta.updatedAt >= since && known.size < MAX_FAILURES) {

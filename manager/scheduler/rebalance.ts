@@ -84,9 +84,7 @@ export function* planRebalance(
 function* tasksByNode(tasks: readonly Task[]): Sliced<ReadonlyMap<Id, Task[]>> {
   const onNode = new Map<Id, Task[]>();
   for (const task of tasks) {
-    const ofNode = onNode.get(task.nodeId) ?? [];
-    onNode.set(task.nodeId, ofNode);
-    ofNode.push(task);
+    onNode.getOrInsert(task.nodeId, []).push(task);
     yield;
   }
   for (const ofNode of onNode.values()) {

@@ -1,7 +1,7 @@
 // An AbortController whose signal also follows other signals.
 //
-// Use it instead of `AbortSignal.any`. Up to Node 22 a signal made by `any` stays in memory for as long as the
-// process runs, unless all its listeners are removed.
+// Use it instead of `AbortSignal.any`. A signal made by `any` stays in memory for as long as a parent lives,
+// unless all its listeners are removed.
 
 /**
  * @example

@@ -151,7 +151,7 @@ export class RpcServer implements Startable {
         this.idle = resolve;
       });
     }
-    // On Node.js 26, the callback comes before the last answers have left. So this waits for the sockets.
+    // The callback comes before the last answers have left. So this waits for the sockets.
     this.members.tryShutdown(() => undefined);
     this.strangers.tryShutdown(() => undefined);
     await Promise.all(

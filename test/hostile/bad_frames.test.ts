@@ -111,9 +111,8 @@ describe.each(['stranger', 'worker'])('sent by a %s', (who) => {
   });
 
   it('a request that HTTP/2 forbids ends its own stream, and the other streams continue', async () => {
-    // The HTTP/2 library of later Node.js releases ends the caller's whole connection for a wrong length.
-    const isCut = (name: string) => name.startsWith('a length') && !process.version.startsWith('v20.');
-    const requests = Object.entries(MALFORMED_REQUESTS).filter(([name]) => !isCut(name));
+    // The HTTP/2 library of Node.js ends the caller's whole connection for a wrong length.
+    const requests = Object.entries(MALFORMED_REQUESTS).filter(([name]) => !name.startsWith('a length'));
     const { fates, held } = await undisturbed(async () => {
       const frames = await FrameConnection.open(attacker());
       try {

@@ -1,6 +1,6 @@
-// The built command spares Node.js the reading of NODE_EXTRA_CA_CERTS, unless it needs these certificates.
+// The built command trusts the certificates in NODE_EXTRA_CA_CERTS.
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -35,23 +35,4 @@ test('a daemon at an https address is checked against the extra certificates', a
   expect(await skein(LIST, { ...env, SKEIN_HOST: host })).toEqual(answered);
   expect(await skein(LIST, { ...env, DOCKER_HOST: host })).toEqual(answered);
   expect((await skein(['-H', host, ...LIST], {})).stderr).toMatch(/self.signed/);
-});
-
-test('other commands do not read the extra certificates', async () => {
-  // Node.js warns of a file that it cannot read.
-  const env = { NODE_EXTRA_CA_CERTS: join(await makeFolder(), 'missing.pem') };
-  expect(await skein(['--version'], env)).toMatchObject({ code: 0, stderr: '' });
-});
-
-test('programs that the command starts get the variable as the user set it', async () => {
-  const folder = await makeFolder();
-  await writeFile(join(folder, 'ssh'), '#!/bin/sh\nenv >"$0.env"\n', { mode: 0o755 });
-  const file = join(folder, 'ca.pem');
-  await skein(['-H', 'ssh://127.0.0.1', ...LIST], {
-    NODE_EXTRA_CA_CERTS: file,
-    PATH: `${folder}:${process.env['PATH']}`,
-  });
-
-  const seen = await readFile(join(folder, 'ssh.env'), 'utf8');
-  expect(seen.split('\n').filter((line) => line.includes(file))).toEqual([`NODE_EXTRA_CA_CERTS=${file}`]);
 });

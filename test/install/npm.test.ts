@@ -124,7 +124,7 @@ describe(`the npm package, from ${isFromGit ? 'a git URL' : 'an archive'}`, () =
       expect(await run(node, [join(folder, 'bin', program), '--help'], { mayFail: true })).toEqual({
         code: 1,
         stdout: '',
-        stderr: `${program}: Node.js 20.19 or later is needed, and ${node} is ${version}`,
+        stderr: `${program}: Node.js 26 or later is needed, and ${node} is ${version}`,
       });
     }
   });

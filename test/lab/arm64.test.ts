@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { AnyImageRegistry, anyImageMirror } from '../cluster/support/any_image.ts';
 import { Cluster, init, token } from '../cluster/support/cluster.ts';
-import { run } from '../cluster/support/command.ts';
+import { NPM_ENV, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
 import { addressOf, type Host, lab, projectRoot } from '../cluster/support/lab.ts';
 import { parseWeb } from '../cluster/support/traffic.ts';
@@ -49,6 +49,7 @@ async function publishedPortsReach(replicas: number): Promise<void> {
 beforeAll(async () => {
   await lab.down();
   const made = await run(`${projectRoot}deploy/lab-vm/image.sh`, ['base', 'arm64'], {
+    env: NPM_ENV,
     timeoutMs: BUILD_LIMIT_MS,
   });
   const base = made.stdout.trim();

@@ -178,19 +178,23 @@ describe('balancing by IPVS', () => {
     const before = (await ipvsOf(host, id)).services;
     const [victim] = before[0]?.destinations ?? [];
     const mark = Number.parseInt(before[0]?.name.split(' ')[1] ?? '', 16);
-    const damaged = await inNetwork(
-      host,
-      id,
-      [
-        `ipvsadm -d -f ${mark} -r ${victim?.address.split(':')[0]}`,
-        'ipvsadm -A -t 10.1.2.3:80 -s rr',
-        'echo 0 >/proc/sys/net/ipv4/vs/conntrack',
-        'ipvsadm -Ln',
-      ].join(' && '),
-    );
-    expect(damaged).toContain('10.1.2.3:80');
-    const report = JSON.stringify(await cluster.on(host).call('POST', '/skein/network/check'));
-    expect(report).toMatch(/ipvs/);
+    // skeind also compares by itself, every 30 s. If that comes first, nothing is left to tell.
+    await eventually('the check is the first to find the damage', 10_000, async () => {
+      const damaged = await inNetwork(
+        host,
+        id,
+        [
+          `ipvsadm -d -f ${mark} -r ${victim?.address.split(':')[0]}`,
+          'ipvsadm -A -t 10.1.2.3:80 -s rr',
+          'echo 0 >/proc/sys/net/ipv4/vs/conntrack',
+          'ipvsadm -Ln',
+        ].join(' && '),
+      );
+      expect(damaged).toContain('10.1.2.3:80');
+      const report = JSON.stringify(await cluster.on(host).call('POST', '/skein/network/check'));
+      expect(report).toMatch(/ipvs/);
+      return true;
+    });
     await eventually('the tables are as before', 40_000, async () => {
       expect((await ipvsOf(host, id)).services).toEqual(before);
       expect((await inNetwork(host, id, 'cat /proc/sys/net/ipv4/vs/conntrack')).trim()).toBe('1');

@@ -44,13 +44,7 @@ interface Entry {
   inherited: boolean;
   /** The task that stands for the claim; undefined until the leader assigns it. */
   taskId: Id | undefined;
-  readonly answer: Deferred<void>;
-}
-
-interface Deferred<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-  readonly reject: (error: unknown) => void;
+  readonly answer: PromiseWithResolvers<void>;
 }
 
 export class NodeClaims implements ContainerAddresses, AddressClaims, Startable {
@@ -346,14 +340,9 @@ export class NodeClaims implements ContainerAddresses, AddressClaims, Startable 
   }
 }
 
-function deferred<T>(): Deferred<T> {
-  let resolve: (value: T) => void = () => undefined;
-  let reject: (error: unknown) => void = () => undefined;
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
+function deferred(): PromiseWithResolvers<void> {
+  const answer = Promise.withResolvers<void>();
   // It may be rejected when nobody waits for it.
-  promise.catch(() => undefined);
-  return { promise, resolve, reject };
+  answer.promise.catch(() => undefined);
+  return answer;
 }

@@ -121,9 +121,7 @@ function byGeneration(newestFirst: readonly Backup[]): readonly (readonly LastSa
     for (const part of backup.parts.filter(({ kind }) => kind !== 'image')) {
       for (const name of part.paths.keys()) {
         const generation = JSON.stringify([name, part.marks.get(name) ?? part.nodeId]);
-        const saved = generations.get(generation) ?? [];
-        saved.push({ name, backup, part });
-        generations.set(generation, saved);
+        generations.getOrInsert(generation, []).push({ name, backup, part });
       }
     }
   }

@@ -166,9 +166,7 @@ function sourcesOf(
   const groups = new Map<string, LoggedTask[]>();
   for (const { task, keptFiles } of inRange.toSorted((a, b) => lastAt(b) - lastAt(a))) {
     const key = keptFiles === undefined ? task.ID : `${task.ServiceName}.${task.Slot}`;
-    const group = groups.get(key) ?? [];
-    group.push(task);
-    groups.set(key, group);
+    groups.getOrInsert(key, []).push(task);
   }
   const count = Math.min(tail, TAIL_MAX_LINES);
   return [...groups.values()].map((tasks) => ({ from: '', open: () => tailOf(search, tasks, count) }));

@@ -1,4 +1,4 @@
-// Compresses one log file with gzip, and finds the times of its lines. Node.js 20 has no zstd.
+// Compresses one log file with gzip, and finds the times of its lines.
 import { Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import { pipeToFile } from '../../shared/pipe_to_file.ts';

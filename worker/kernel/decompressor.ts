@@ -1,4 +1,4 @@
-// Decompresses xz, bzip2 and zstd, because Node 20 only knows gzip. dpkg needs the same libraries, so every Debian has them.
+// Decompresses xz, bzip2 and zstd with the system's libraries. dpkg needs the same ones, so every Debian has them.
 // Each call runs on a thread of Node's pool.
 import koffi, { type LibraryHandle } from 'koffi';
 import { SkeinError } from '../../shared/errors.ts';
@@ -101,7 +101,7 @@ export function load(format: Format): LibraryHandle {
   const { names, package: name } = LIBRARIES[format];
   for (const file of names) {
     try {
-      // Node.js 22 and later export a zstd of their own. Without `deep`, the library would call parts of that other version.
+      // Node.js exports a zstd of its own. Without `deep`, the library would call parts of that other version.
       return koffi.load(file, { deep: true });
     } catch {
       // The next name may work.

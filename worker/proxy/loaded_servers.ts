@@ -86,8 +86,6 @@ export class LoadedServers {
   }
 
   private statesOf(backend: string): Map<string, 'ready' | 'retired'> {
-    const states = this.states.get(backend) ?? new Map();
-    this.states.set(backend, states);
-    return states;
+    return this.states.getOrInsert(backend, new Map());
   }
 }

@@ -284,9 +284,7 @@ export class UserNetworks implements Startable {
   }
 
   private membersIn(networkId: Id): Map<Id, NetworkMember> {
-    const members = this.members.get(networkId) ?? new Map<Id, NetworkMember>();
-    this.members.set(networkId, members);
-    return members;
+    return this.members.getOrInsert(networkId, new Map());
   }
 
   /** @param sandboxes after a restart, tasks have addresses before the agent has made them members again */

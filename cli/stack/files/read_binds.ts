@@ -10,7 +10,6 @@ import { DATA_KEY } from '../compose/project.ts';
 import {
   type ClusterState,
   dataNames,
-  groupBy,
   type LargeArchive,
   mountsOf,
   type Payload,
@@ -172,7 +171,7 @@ function relativeBinds({ project, isRelative }: LoadedProject) {
       return type === 'bind' && isRelative([...at, 'source']) ? use : [];
     }),
   );
-  return groupBy(uses, ({ source }) => source);
+  return Map.groupBy(uses, ({ source }) => source);
 }
 
 /** An empty folder travels too, because the container may need its owner and mode. */

@@ -4,7 +4,7 @@ import { FILES_LABEL, PROJECT_PATH_LABEL } from '../../../shared/api/shipped_fil
 import { replicaVolume, shortName } from '../../../shared/api/stack_names.ts';
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, ServiceSpec } from '../../client/types.ts';
-import { dataMounts, groupBy, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
+import { dataMounts, isImageVolume, ofSlot, volumeLabels } from '../model.ts';
 import { imageText } from './difference.ts';
 import { type LabelledData, labelledBytes, mirrorChange } from './mirrors.ts';
 import type { Change } from './order.ts';
@@ -34,16 +34,16 @@ export function dataPlaces(
   copies: readonly DataCopy[],
 ): readonly DataPlace[] {
   const uses = services.flatMap((spec) => dataMounts(spec).map((mount) => ({ mount, spec })));
-  const known = groupBy(
+  const known = Map.groupBy(
     copies.filter(({ State }) => State === 'home' || State === 'copy'),
     ({ Name }) => Name,
   );
-  const left = groupBy(
+  const left = Map.groupBy(
     copies.filter(({ State }) => State === 'left'),
     ({ Name }) => Name,
   );
   const shared = new Set(copies.filter(({ State }) => State === 'shared').map(({ Name }) => Name));
-  const found = [...groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
+  const found = [...Map.groupBy(uses, ({ mount }) => mount.Source)].flatMap(([name, users]) => {
     const writer = users.find(({ mount }) => !mount.ReadOnly);
     const all = slotNames(name, writer?.spec).flatMap((one) => known.get(one) ?? []);
     const homes = all.filter(({ State }) => State === 'home');
@@ -113,7 +113,7 @@ function isSpread({ mount, spec: { Mode } }: Use): boolean {
  * that was left, so it begins empty on another node, or waits if it has none.
  */
 export function leftCopyWarnings(steps: readonly Change[], copies: readonly DataCopy[]): readonly string[] {
-  const byName = groupBy(copies, ({ Name }) => Name);
+  const byName = Map.groupBy(copies, ({ Name }) => Name);
   return steps.flatMap(({ spec }) =>
     dataMounts(spec)
       .filter((mount) => mount.Type !== 'bind' && !mount.ReadOnly)

@@ -5,7 +5,6 @@ import { namesText } from '../../../shared/formats/amount_text.ts';
 import type { Port, ServiceSpec } from '../../client/types.ts';
 import { rulesOf, withoutLabels } from '../../service/spec/domain_rules.ts';
 import { domainsOf, withDomains } from '../../service/spec/domains.ts';
-import { groupBy } from '../model.ts';
 
 export function hasDomains(spec: ServiceSpec | undefined): boolean {
   return domainsOf(spec).length > 0;
@@ -35,7 +34,7 @@ export function domainProblems(specs: readonly ServiceSpec[]): readonly string[]
     ];
   }
   const uses = specs.flatMap((spec) => domainsOf(spec).map((domain) => ({ domain, name: spec.Name })));
-  const shared = [...groupBy(uses, ({ domain }) => domainName(domain))]
+  const shared = [...Map.groupBy(uses, ({ domain }) => domainName(domain))]
     .filter(([, users]) => users.length > 1)
     .map(
       ([domain, users]) =>
@@ -67,7 +66,7 @@ export function domainClaims(spec: ServiceSpec | undefined): readonly Claim[] {
 
 export function domainOwners(specs: readonly ServiceSpec[]): Owners {
   const claims = specs.flatMap((spec) => domainClaims(spec).map((claim) => ({ ...claim, owner: spec.Name })));
-  return groupBy(claims, ({ host }) => host);
+  return Map.groupBy(claims, ({ host }) => host);
 }
 
 /** The names of the other services with which the claim collides. */
@@ -118,7 +117,7 @@ export function openingWarnings(
       heir: takerOf(owners, domain),
     }));
   });
-  const byHeir = groupBy(earlier, ({ heir }) => heir);
+  const byHeir = Map.groupBy(earlier, ({ heir }) => heir);
   return after.flatMap((spec) => {
     const { login, allowed } = rulesOf(spec).rules;
     const taken = byHeir.get(spec.Name) ?? [];

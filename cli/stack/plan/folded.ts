@@ -1,5 +1,4 @@
 // Folds warnings that differ only in the service that they name, so that they do not hide the others. Pure.
-import { groupBy } from '../model.ts';
 
 /** Up to so many are read as fast as a folded one. */
 const MAX_APART = 3;
@@ -11,7 +10,7 @@ export function foldedWarnings(
   services: ReadonlySet<string>,
 ): readonly string[] {
   const namedIn = (text: string) => [...new Set(text.match(WORD))].filter((word) => services.has(word));
-  const alike = groupBy(new Set(warnings), (text) => {
+  const alike = Map.groupBy(new Set(warnings), (text) => {
     const [name] = namedIn(text);
     return text.replace(WORD, (word) => (word === name ? '\0' : word));
   });

@@ -1,6 +1,6 @@
 // Puts the steps of a deploy in order, and finds the services that stand in each other's way. Pure.
 import type { Port, Service, ServiceSpec } from '../../client/types.ts';
-import { dataMounts, dependenciesOf, groupBy } from '../model.ts';
+import { dataMounts, dependenciesOf } from '../model.ts';
 import { domainClaims, hasDomains, publishesEntryPort } from './domains.ts';
 
 /** Domains share these ports with each other, but not with a service that publishes one. */
@@ -37,9 +37,9 @@ export function inOrder<T extends Change>(
       .flatMap(({ name }) => byName.get(name) ?? [])
       .map((first) => ({ first, step })),
   );
-  const followers = groupBy(edges, ({ first }) => first.spec.Name);
+  const followers = Map.groupBy(edges, ({ first }) => first.spec.Name);
   const waits = new Map(
-    [...groupBy(edges, ({ step }) => step.spec.Name)].map(([name, { length }]) => [name, length]),
+    [...Map.groupBy(edges, ({ step }) => step.spec.Name)].map(([name, { length }]) => [name, length]),
   );
   // The loop also visits what it adds.
   const ordered = steps.filter(({ spec }) => !waits.has(spec.Name));
@@ -59,7 +59,7 @@ export function inOrder<T extends Change>(
 
 export function portProblems(steps: readonly Change[]): readonly string[] {
   const uses = steps.flatMap(({ spec }) => fixedPorts(spec).map((port) => ({ port, name: spec.Name })));
-  return [...groupBy(uses, ({ port }) => portKey(port))]
+  return [...Map.groupBy(uses, ({ port }) => portKey(port))]
     .filter(([, users]) => users.length > 1 && users.some(({ port }) => port.PublishMode !== 'host'))
     .map(
       ([key, users]) =>

@@ -4,7 +4,6 @@ import type { Service, ServiceSpec } from '../../client/types.ts';
 import {
   type ClusterState,
   DIGEST_LABEL,
-  groupBy,
   isJob,
   type LargeArchive,
   mountsOf,
@@ -138,7 +137,7 @@ function planSteps(
 ): Remarks & Pick<Plan, 'steps'> {
   const stored = new Map(present.map((service) => [service.Spec.Name, service]));
   const last = new Map(lastSpecs?.map((spec) => [spec.Name, spec]));
-  const tasks = groupBy(cluster.tasks, ({ ServiceID }) => ServiceID);
+  const tasks = Map.groupBy(cluster.tasks, ({ ServiceID }) => ServiceID);
   const chosen = new Map(
     wanted.services.filter(({ Name }) => !spared?.has(Name)).map((spec) => [spec.Name, spec]),
   );

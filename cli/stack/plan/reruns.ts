@@ -3,7 +3,7 @@
 import type { DataCopy } from '../../client/cluster_data.ts';
 import type { Mount, Service, ServiceSpec, Task } from '../../client/types.ts';
 import { withDependencies } from '../daily/order.ts';
-import { dataMounts, groupBy, isJob, isScheduled, ofFirstSlot } from '../model.ts';
+import { dataMounts, isJob, isScheduled, ofFirstSlot } from '../model.ts';
 import { onlyStarts, replacesTasks, type Step } from './step.ts';
 import { isHome } from './updates.ts';
 
@@ -76,7 +76,7 @@ function beginningsOf(
   specs: readonly ServiceSpec[],
   { tasks, copies }: Facts,
 ): ReadonlyMap<string, number> {
-  const kept = groupBy(
+  const kept = Map.groupBy(
     copies.filter(({ State }) => State !== 'left'),
     ({ Name }) => Name,
   );

@@ -1,6 +1,5 @@
 // What the tasks of a service tell a plan. Pure.
 import type { ServiceSpec, Task } from '../../client/types.ts';
-import { groupBy } from '../model.ts';
 
 export function hasFailed({ Status }: Task): boolean {
   return Status.State === 'failed' || Status.State === 'rejected';
@@ -15,7 +14,10 @@ const slotOf = ({ Slot, NodeID = '' }: Task) => String(Slot || NodeID);
 /** The tasks of each replica, newest first. */
 function replicasOf(tasks: readonly Task[]): readonly (readonly Task[])[] {
   return [
-    ...groupBy(newestFirst(tasks.filter(({ DesiredState }) => DesiredState !== 'remove')), slotOf).values(),
+    ...Map.groupBy(
+      newestFirst(tasks.filter(({ DesiredState }) => DesiredState !== 'remove')),
+      slotOf,
+    ).values(),
   ];
 }
 

@@ -6,7 +6,7 @@ import type { ServiceSpec } from '../../client/types.ts';
 import { wrapped } from '../../format/cells.ts';
 import { rulesOf } from '../../service/spec/domain_rules.ts';
 import { addressesOfDomains } from '../../service/spec/domains.ts';
-import { groupBy, isJob, type Remarks } from '../model.ts';
+import { isJob, type Remarks } from '../model.ts';
 import type { DataPlace } from './data.ts';
 import { imageText, portText } from './difference.ts';
 import { asideTexts, changeText } from './files.ts';
@@ -146,7 +146,7 @@ export function planSummary(plan: Plan): string {
     const fields = new Set(Details.map((detail) => detail.split(/[.:]/, 1)[0]));
     return shortName(plan.stack, Name) + (Action === 'update' ? ` (${[...fields].join(', ')})` : '');
   };
-  return [...groupBy(changed, ({ Action }) => Action)]
+  return [...Map.groupBy(changed, ({ Action }) => Action)]
     .map(([action, all]) => `${action} ${all.map(text).join(', ')}`)
     .join('; ');
 }

@@ -15,7 +15,7 @@ import type * as Compose from '../compose/project.ts';
 import type { KeyPath } from '../compose/tree.ts';
 import { foldersAbove, type OnNode } from '../files/places.ts';
 import { type Bind, hasOwnData } from '../files/read_binds.ts';
-import { groupBy, isImageVolume, type Labels, mountsOf, STACK_LABEL, serviceName } from '../model.ts';
+import { isImageVolume, type Labels, mountsOf, STACK_LABEL, serviceName } from '../model.ts';
 import { defined, type Sources, type Subject } from './subject.ts';
 
 export interface Storage {
@@ -47,7 +47,7 @@ export class Mounts {
     this.subjects = subjects;
     this.stack = loaded.project.name;
     const apart = [...files.binds.values()].filter((bind) => hasOwnData(bind) && bind.type !== 'file');
-    this.nested = groupBy(
+    this.nested = Map.groupBy(
       apart.flatMap((bind) => foldersAbove(bind.path).map((folder) => ({ folder, bind }))),
       ({ folder }) => folder,
     );

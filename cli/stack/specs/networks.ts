@@ -4,7 +4,7 @@ import { withAddresses } from '../../../shared/api/port_address.ts';
 import { INTERFACE_NAME_OPTION } from '../../../shared/api/compose_keys.ts';
 import type { Port, ServiceNetwork } from '../../client/types.ts';
 import type * as Compose from '../compose/project.ts';
-import { groupBy, type NetworkSpec, STACK_LABEL } from '../model.ts';
+import { type NetworkSpec, STACK_LABEL } from '../model.ts';
 import { defined, type Notes, type Subject } from './subject.ts';
 
 const BRIDGE_OPTION = 'com.docker.network.bridge.';
@@ -22,7 +22,10 @@ export function fixedAddresses({
 }
 
 export function networksOf(project: Compose.Project, notes: Notes): readonly NetworkSpec[] {
-  const fixed = groupBy(Object.values(project.services).flatMap(fixedAddresses), ({ network }) => network);
+  const fixed = Map.groupBy(
+    Object.values(project.services).flatMap(fixedAddresses),
+    ({ network }) => network,
+  );
   return Object.entries(project.networks ?? {})
     .filter(([, { external }]) => !external)
     .map(([key, network]) => {
@@ -144,7 +147,9 @@ export function portsOf({ service: { ports = [], network_mode: mode }, warn }: S
     warn(['ports'], `ignored: network_mode is ${mode}`);
     return [];
   }
-  const alike = groupBy(ports, (port) => [port.published, port.target, port.protocol, port.mode].join(' '));
+  const alike = Map.groupBy(ports, (port) =>
+    [port.published, port.target, port.protocol, port.mode].join(' '),
+  );
   return [...alike.values()].flatMap((same) => {
     const addresses = [...new Set(same.map(({ host_ip = '0.0.0.0' }) => host_ip))];
     const isPublic = addresses.includes('0.0.0.0') || addresses.includes('::');

@@ -2,7 +2,7 @@
 import { DATA_GROUP_LABEL } from '../../../shared/api/stack_labels.ts';
 import type { ServiceSpec } from '../../client/types.ts';
 import type { Project } from '../compose/project.ts';
-import { DEPENDS_ON_LABEL, dataMounts, groupBy, serviceName } from '../model.ts';
+import { DEPENDS_ON_LABEL, dataMounts, serviceName } from '../model.ts';
 
 const CONDITIONS = {
   service_started: 'started',
@@ -27,7 +27,7 @@ export class Relations {
     const links = Object.values(project.services).flatMap(({ links = [] }) =>
       links.map((link) => link.split(':')),
     );
-    this.links = groupBy(links, ([name = '']) => name);
+    this.links = Map.groupBy(links, ([name = '']) => name);
   }
 
   isAwaited(key: string): boolean {
@@ -82,7 +82,7 @@ export function withDataGroups(
   specs: readonly ServiceSpec[],
   stored: ReadonlyMap<string, ServiceSpec>,
 ): readonly ServiceSpec[] {
-  const users = groupBy(
+  const users = Map.groupBy(
     specs.flatMap((spec) => dataMounts(spec).map(({ Source }) => ({ Source, name: spec.Name }))),
     ({ Source }) => Source,
   );

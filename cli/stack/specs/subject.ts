@@ -9,7 +9,7 @@ import type { KeyPath } from '../compose/tree.ts';
 import type { DeclaredData } from '../files/payloads.ts';
 import type { Binds } from '../files/read_binds.ts';
 import type { ChosenImage } from '../images.ts';
-import { groupBy, type Remarks } from '../model.ts';
+import type { Remarks } from '../model.ts';
 
 /** Services that one warning names. */
 const MAX_NAMED = 8;
@@ -53,7 +53,7 @@ export class Notes implements Remarks {
 
   /** The same warning about the same key stands once, at its first place. */
   get warnings(): readonly string[] {
-    const alike = groupBy(
+    const alike = Map.groupBy(
       this.warned,
       ({ path, text }) => `${path.findLast((key) => typeof key === 'string')} ${text}`,
     );

@@ -17,7 +17,6 @@ import type { ServiceSpec } from '../../client/types.ts';
 import {
   DEPENDS_ON_LABEL,
   dataMounts,
-  groupBy,
   IMAGE_ID_LABEL,
   IMAGE_LABEL,
   isJob,
@@ -53,7 +52,7 @@ export function translate(sources: Sources): WantedStack {
       refuse: (path, text) => notes.refuse(['services', key, ...path], text),
     }),
   );
-  for (const [name, [, twin]] of groupBy(subjects, ({ key }) =>
+  for (const [name, [, twin]] of Map.groupBy(subjects, ({ key }) =>
     serviceName(project.name, key).toLowerCase(),
   )) {
     twin?.refuse([], `another service also gets the name ${name}: rename one`);

@@ -219,15 +219,13 @@ export class Forwarder {
       const given = without(headersWithClient(raw), HOP_HEADERS);
       const checked = hasCheckedBody(request) ? JSON.stringify(request.body) : undefined;
       const headers = checked === undefined ? given : withLength(given, checked);
-      // The types of Node 20 lack `setDefaultHeaders`, so a literal argument would be refused.
-      const options = {
+      const there = httpRequest({
         method: raw.method,
         path: url,
         setDefaultHeaders: false,
         headers: [...headers, VERSION_HEADER, askedVersion(request), 'Connection', 'keep-alive'],
         createConnection: () => channel,
-      };
-      const there = httpRequest(options);
+      });
       there.shouldKeepAlive = true;
       there.once('response', resolve);
       there.on('error', reject);

@@ -19,6 +19,10 @@ jobs:
           persist-credentials: false
           # With the whole history, a repeated job sees that a later commit runs.
           fetch-depth: 0
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+          package-manager-cache: false
       # The branch's name arrives as a variable, so that no shell reads it as code.
       - run: ci/deploy.sh "$ACTION" "$BRANCH"
         env:

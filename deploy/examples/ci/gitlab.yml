@@ -1,7 +1,7 @@
 # Copy this file to .gitlab-ci.yml, and deploy.sh to ci/. Set DEPLOY_KNOWN_HOSTS in the project's variables.
 # Set DEPLOY_SSH_KEY twice: protected for the environment production, and with the other key for preview/*.
 default:
-  image: node:24
+  image: node:26
 variables:
   DEPLOY_STACK: shop
   DEPLOY_DOMAIN: shop.example.com

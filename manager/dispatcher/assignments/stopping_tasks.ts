@@ -58,9 +58,7 @@ export class StoppingTasks {
         this.waiting.delete(taskId);
         this.drained.set(taskId, nodeId);
         this.drainedByNode.set(nodeId, (this.drainedByNode.get(nodeId) ?? new Set()).add(taskId));
-        const ofNode = done.get(nodeId) ?? [];
-        ofNode.push(taskId);
-        done.set(nodeId, ofNode);
+        done.getOrInsert(nodeId, []).push(taskId);
       }
     });
     return done;

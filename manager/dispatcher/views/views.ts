@@ -213,7 +213,7 @@ export class Views {
       this.entries.set(networkId, { ...after, builtAt: storeVersion });
     }
     return before.view === after.view
-      ? difference(before.recipients, after.recipients)
+      ? before.recipients.symmetricDifference(after.recipients)
       : new Set([...before.recipients, ...after.recipients]);
   }
 
@@ -326,8 +326,4 @@ export class Views {
       }
     }
   }
-}
-
-function difference(a: ReadonlySet<Id>, b: ReadonlySet<Id>): ReadonlySet<Id> {
-  return new Set([...[...a].filter((id) => !b.has(id)), ...[...b].filter((id) => !a.has(id))]);
 }

@@ -194,9 +194,7 @@ export class JobCensus implements Census {
   }
 
   private runOf(iteration: number): RunPlaces {
-    const run = this.runs.get(iteration) ?? new RunPlaces();
-    this.runs.set(iteration, run);
-    return run;
+    return this.runs.getOrInsertComputed(iteration, () => new RunPlaces());
   }
 
   private snapshotOf(

@@ -92,9 +92,7 @@ export function groupInstances(tasks: Iterable<Task>, global: boolean): Map<stri
 export function groupByRun(tasks: readonly Task[]): ReadonlyMap<number | undefined, readonly Task[]> {
   const runs = new Map<number | undefined, Task[]>();
   for (const task of tasks) {
-    const run = runs.get(task.jobIteration) ?? [];
-    runs.set(task.jobIteration, run);
-    run.push(task);
+    runs.getOrInsert(task.jobIteration, []).push(task);
   }
   return runs;
 }

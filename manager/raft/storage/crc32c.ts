@@ -1,5 +1,5 @@
 // CRC-32C (Castagnoli, RFC 3720 section 12.1), computed eight bytes at a time. This checksum chains the records of
-// the log. Node's zlib.crc32 uses another polynomial, and older releases of Node 20 do not have it.
+// the log. Node's zlib.crc32 uses another polynomial.
 
 const POLYNOMIAL = 0x82f63b78;
 const TABLES = makeTables();

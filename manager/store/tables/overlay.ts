@@ -153,8 +153,7 @@ export class Overlay implements Source {
     for (const { id, table: written } of this.order.slice(size)) {
       const object = written === table ? this.written(table)?.get(id)?.object : undefined;
       for (const key of object === undefined ? [] : keys(object)) {
-        const ids = byKey.get(key) ?? [];
-        byKey.set(key, ids);
+        const ids = byKey.getOrInsert(key, []);
         if (ids.at(-1) !== id) {
           ids.push(id);
         }

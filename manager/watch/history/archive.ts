@@ -189,9 +189,7 @@ function byFile(entries: readonly Entry[]): ReadonlyMap<string, readonly Entry[]
   const groups = new Map<string, Entry[]>();
   for (const entry of entries) {
     const name = fileOf(entry);
-    const group = groups.get(name) ?? [];
-    group.push(entry);
-    groups.set(name, group);
+    groups.getOrInsert(name, []).push(entry);
   }
   return groups;
 }

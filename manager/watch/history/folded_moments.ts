@@ -26,8 +26,7 @@ export class FoldedMoments {
   add(moment: HistoryMoment): void {
     const { Kind, ID, Time } = moment;
     const kind = `${Kind} ${isMark(moment)}`;
-    const kept = this.kinds.get(kind) ?? new Map<string, Kept>();
-    this.kinds.set(kind, kept);
+    const kept = this.kinds.getOrInsert(kind, new Map());
     this.serial += 1;
     const key = Kind === 'task' ? `${ID} ${startOfStep(Time, this.stepMs)}` : String(this.serial);
     kept.set(key, { moment: folded(kept.get(key)?.moment, moment), serial: this.serial });

@@ -63,8 +63,7 @@ export class Recorder implements Startable {
     if (this.stopping.signal.aborted) {
       return;
     }
-    const ofKind = this.moments.get(moment.Kind) ?? new Map<string, HistoryMoment>();
-    this.moments.set(moment.Kind, ofKind);
+    const ofKind = this.moments.getOrInsert(moment.Kind, new Map());
     if (ofKind.size < MAX_UNWRITTEN_MOMENTS) {
       ofKind.set(keyOf(moment), moment);
     }

@@ -136,7 +136,7 @@ export function settled(text: string, serviceName: string): string | undefined {
 
 /** Matches all that a settled text can become. */
 export function patternOf(text: string): RegExp {
-  const parts = text.split(PLAIN_PLACEHOLDER).map((part) => part.replace(/[^\w]/g, '\\$&'));
+  const parts = text.split(PLAIN_PLACEHOLDER).map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join('[^_]+')}$`);
 }
 

@@ -115,9 +115,7 @@ const byImage = memo((table: Readonly<Record<string, string>>): ReadonlyMap<stri
   const names = new Map<string, string[]>();
   for (const name of Object.keys(table).sort()) {
     const id = table[name] ?? '';
-    const own = names.get(id) ?? [];
-    own.push(name);
-    names.set(id, own);
+    names.getOrInsert(id, []).push(name);
   }
   return names;
 });

@@ -31,7 +31,7 @@ export function watchPeerHost(socket: Socket, clock: Clock): void {
 }
 
 /**
- * HTTP/2 of Node.js 20 can miss the end of a TLS connection, if it writes before it has read that end. Calls then wait for
+ * HTTP/2 of Node.js can miss the end of a TLS connection, if it writes before it has read that end. Calls then wait for
  * the next ping to fail. A process does just that when it wakes from a freeze, because its timers run first.
  */
 function destroyWhenEnded(socket: Socket, clock: Clock): void {

@@ -40,9 +40,7 @@ export interface FoldedRoute {
 export function guardedEntries(routes: readonly FoldedRoute[]): Entries {
   const hosts = new Map<string, FoldedRoute[]>();
   for (const route of routes) {
-    const own = hosts.get(route.host) ?? [];
-    own.push(route);
-    hosts.set(route.host, own);
+    hosts.getOrInsert(route.host, []).push(route);
   }
   const guardedHosts = new Set(routes.filter((route) => route.isGuarded).map((route) => route.host));
   const entries = new Map<string, string>();
