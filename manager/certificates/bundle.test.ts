@@ -35,6 +35,12 @@ it.each([
   );
 });
 
+it('takes a root that has signed itself with SHA-1, as HAProxy does', async () => {
+  const root = await outsideRoot(P256, '-sha1');
+  const leaf = await outsideRoot(P256, `${NAMES} ${by(root)}`);
+  expect(readBundle(both(leaf) + root.certPem).pem).toBe(leaf.certPem + root.certPem + leaf.keyPem);
+});
+
 it('names each mistake, and never the key', async () => {
   const [root, other, weak] = await Promise.all([outsideRoot(), outsideRoot(), outsideRoot('rsa:1024')]);
   const leaf = await outsideRoot(P256, `${NAMES} ${by(root)}`);

@@ -14,6 +14,7 @@ const MIN_RSA_BITS = 2048;
 const MAX_ISSUER_LENGTH = 100;
 /** Chromium takes no other. */
 const CURVES = ['prime256v1', 'secp384r1'];
+const WEAK_HASH = /md[245]|sha1|ripemd/i;
 const BLOCK = /-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*)-----END \1-----/g;
 
 export interface Bundle extends CertificateFacts {
@@ -39,7 +40,7 @@ export function readBundle(text: string): Bundle {
   }
   const chain = chainOf(leaf, certificates);
   const pem = chain.join('') + key.export({ type: 'pkcs8', format: 'pem' }).toString();
-  checkServable(pem);
+  checkServable(pem, chain);
   const [notBefore, notAfter] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   if (!(notBefore < notAfter)) {
     throw badCertificate('its certificate is valid at no time');
@@ -133,10 +134,19 @@ function chainOf(leaf: X509Certificate, all: readonly X509Certificate[]): readon
 }
 
 /** Debian's OpenSSL, and so its HAProxy, has security level 2. That refuses SHA-1 and short keys in the whole chain. */
-function checkServable(pem: string): void {
+function checkServable(pem: string, chain: readonly X509Certificate[]): void {
   if (pem.length > MAX_PEM_BYTES) {
     throw badCertificate(
       `it has ${pem.length} bytes, and the limit is ${MAX_PEM_BYTES}: leave out the root certificate`,
+    );
+  }
+  // Node's OpenSSL no longer looks at signatures here. Nobody checks that of a root.
+  const weak = chain.find(
+    (one) => one.issuer !== one.subject && WEAK_HASH.test(one.signatureAlgorithm ?? ''),
+  );
+  if (weak !== undefined) {
+    throw badCertificate(
+      `a signature in it is too weak (${weak.signatureAlgorithm}): ask the CA for a new one`,
     );
   }
   try {
