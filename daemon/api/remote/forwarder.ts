@@ -4,6 +4,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { type Duplex, Transform, type TransformCallback } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { behindStream } from '../../../shared/async/behind_stream.ts';
 import { inBatches } from '../../../shared/async/batches.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
@@ -214,7 +215,7 @@ export class Forwarder {
   /** Resolves when the headers of the answer are here. The body of the request is sent meanwhile. */
   private ask(nodeId: Id, request: FastifyRequest, direct?: Duplex): Promise<IncomingMessage> {
     const { raw, url } = request;
-    const channel = direct ?? this.channels.take(nodeId);
+    const channel = direct === undefined ? this.channels.take(nodeId) : behindStream(direct);
     return new Promise((resolve, reject) => {
       const given = without(headersWithClient(raw), HOP_HEADERS);
       const checked = hasCheckedBody(request) ? JSON.stringify(request.body) : undefined;

@@ -2,6 +2,7 @@
 import { request } from 'node:http';
 import type { Socket } from 'node:net';
 import { connect as connectTls, type SecureContext } from 'node:tls';
+import { behindStream } from '../../../shared/async/behind_stream.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Address, Network } from './network.ts';
 import { hostnameOf, portOf, type ProxyRules } from './proxy.ts';
@@ -115,7 +116,7 @@ function openTunnel(socket: Socket, proxy: URL, url: URL, signal: AbortSignal): 
     method: 'CONNECT',
     path: target,
     headers: { host: target, ...proxyCredentials(proxy) },
-    createConnection: () => socket,
+    createConnection: () => (proxy.protocol === 'https:' ? behindStream(socket) : socket),
   });
   return inTime(asked, signal, `an answer of the proxy ${proxy.host}`, (done, fail) => {
     asked.once('connect', ({ statusCode }, tunnel) => {

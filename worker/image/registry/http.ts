@@ -1,6 +1,7 @@
 // Sends HTTP requests to registries, each on a new connection, as Docker does. Follows redirects, but never sends the
 // credentials to another host.
 import { type IncomingMessage, request } from 'node:http';
+import { behindStream } from '../../../shared/async/behind_stream.ts';
 import { damaged } from '../errors.ts';
 import { type Connector, proxyCredentials, type ConnectionSettings } from './connection.ts';
 import { type RequestBody, sendBody } from './request_body.ts';
@@ -126,7 +127,7 @@ function converse(
         ...(sent !== undefined && { 'content-length': sent.sizeBytes }),
       },
       maxHeaderSize: MAX_HEADER_BYTES,
-      createConnection: () => socket,
+      createConnection: () => behindStream(socket),
       signal,
     });
     asked.on('error', reject);

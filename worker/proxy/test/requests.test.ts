@@ -300,7 +300,8 @@ describe.each(ALL_PROGRAMS)('%s', (program) => {
       return web.seen.length - connections.size;
     };
     await expect.poll(reuses).toBeGreaterThan(0);
-    await expect.poll(promisify(web.server.getConnections.bind(web.server))).toBe(0);
+    const open = promisify(web.server.getConnections.bind(web.server));
+    await expect.poll(() => open()).toBe(0);
   });
 
   test('a dead replica is skipped until it listens again', async () => {

@@ -12,6 +12,7 @@ import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { expect, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
+import { behindStream } from '../../../shared/async/behind_stream.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { silentLogger } from '../../../shared/log.ts';
 import { type DomainRules, NO_RULES } from '../../../shared/model/networks/domain_rules.ts';
@@ -241,7 +242,7 @@ export class Rig {
     address = '127.0.0.1',
     port = 443,
   } = {}): TLSSocket {
-    const socket = this.tcp(port, address);
+    const socket = behindStream(this.tcp(port, address));
     const secure = connect({ socket, servername, ALPNProtocols: protocols, rejectUnauthorized: false });
     // The rest of an upload may fail after its request has got an answer, and has stopped listening.
     return secure.on('error', () => undefined);
