@@ -20,6 +20,7 @@ has crun || has runc || echo "no-program crun"
 has nft || echo "no-program nftables"
 has ip || echo "no-program iproute2"
 for program in conmon tar gzip groupadd; do has $program || echo "no-program $program"; done
+ldconfig -p | grep -q 'libatomic[.]so[.]1 ' || echo "no-program libatomic"
 perl -MIO::Socket::IP -MIO::Select -e 1 || echo "no-program perl with IO::Socket::IP"
 [ ! "$(command -v skein)" -ef /usr/lib/skein/bin/skein ] ||
   awk -F '"' '$2 == "version" { print "unpacked", $4 }' /usr/lib/skein/package.json

@@ -41,9 +41,9 @@ describe.runIf(isWanted)('cluster up with a host without apt', { timeout: SERVER
     const { code, stderr } = await up();
     expect(code).toBe(1);
     expect(stderr).toContain(`admin@h2: it needs ${ARCHIVE}`);
-    expect(stderr).toMatch(/^admin@h2: it lacks crun, nftables, conmon,/m);
+    expect(stderr).toMatch(/^admin@h2: it lacks crun, nftables, conmon, libatomic,/m);
     expect(await servers.sh(1, 'command -v skein || true')).toBe('');
-    await servers.sh(2, 'PATH=$PATH:/root apt-get install -y runc conmon nftables tini procps');
+    await servers.sh(2, 'PATH=$PATH:/root apt-get install -y runc conmon nftables tini procps libatomic1');
   });
 
   it('unpacks nothing of an archive whose name is not true', async () => {

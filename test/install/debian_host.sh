@@ -27,7 +27,7 @@ else
 fi
 INSTALLED+=${SKEIN_DEBIAN_PACKAGES:+,$SKEIN_DEBIAN_PACKAGES}
 # What the package depends on and recommends, HAProxy, and restic and rsync for servers. apt finds them on the host as if it had fetched them.
-FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini kmod apparmor haproxy ${NUMBER:+restic rsync})
+FETCHED=(runc crun conmon nftables iproute2 procps util-linux tini libatomic1 kmod apparmor haproxy ${NUMBER:+restic rsync})
 # Runs in a new root. apt's list keeps only the packages that are at hand, because each call of apt reads all of it.
 TRIM='
   cd /var/cache/apt

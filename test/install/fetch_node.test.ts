@@ -59,7 +59,7 @@ it('unpacks nothing of a changed archive', async () => {
 
 it.each([
   ['22', 'set NODEJS_ORG_MIRROR'],
-  ['24.1', 'give a number such as 24'],
+  ['24.1', 'give a number such as 26'],
 ])('says what to do when there is no line %s', async (major, advice) => {
   expect(await fetchNode(major)).toMatchObject({ code: 1, stderr: expect.stringContaining(advice) });
 });
