@@ -26,6 +26,21 @@ export function ownFolders(entry: string): Plugin {
   };
 }
 
+/** string-width prepares its rules of Unicode as it loads, which takes longer than a whole command. Most need only ASCII. */
+const widthAtFirstUse: Plugin = {
+  name: 'width-at-first-use',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^string-width$/, namespace: 'file' }, ({ path }) => ({
+      path,
+      namespace: 'first-use',
+    }));
+    onLoad({ filter: /./, namespace: 'first-use' }, () => ({
+      contents: `export default (text) => require('string-width').default(text);`,
+      resolveDir: DIST,
+    }));
+  },
+};
+
 /**
  * Makes one function of a program. It then needs neither Node's loader of ES modules nor a parse.
  * @returns the paths of the modules in it
@@ -44,10 +59,10 @@ export async function buildScript(folder: string, options: BuildOptions = {}): P
     banner: { js: "(function (require, __dirname) { 'use strict';" },
     footer: { js: '})' },
     define: { 'import.meta.dirname': '__dirname' },
-    // A script cannot use `import()`.
-    supported: { 'dynamic-import': false },
+    // A script cannot use `import()`. V8 would expand the sets of emojis in a literal even if it never runs.
+    supported: { 'dynamic-import': false, 'regexp-set-notation': false },
     ...options,
-    plugins: [...(options.plugins ?? []), ownFolders(main)],
+    plugins: [...(options.plugins ?? []), widthAtFirstUse, ownFolders(main)],
     metafile: true,
   });
   // bin/cached_script.js needs pure ASCII. esbuild leaves other letters in regular expressions and in comments.
