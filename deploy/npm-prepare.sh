@@ -3,9 +3,6 @@
 set -e
 cd "$(dirname "$0")/.."
 
-# Before version 11, `npm pack --ignore-scripts` runs this all the same.
-[ "${npm_config_ignore_scripts:-}" != true ] || [ ! -e dist/.built ] || exit 0
-
 is_global() { [ "${npm_config_global:-}" = true ] || [ "${npm_config_location:-}" = global ]; }
 is_temporary_clone() { case $PWD in */_cacache/tmp/git-clone*) ;; *) false ;; esac; }
 
