@@ -1,7 +1,10 @@
+import { createHash, randomBytes } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer as createSecureServer, type ServerOptions } from 'node:https';
 import { connect } from 'node:net';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { parseReference } from '../../../shared/image_reference.ts';
 import type { Registries } from './registries.ts';
@@ -92,13 +95,14 @@ describe('a proxy', () => {
   let asked: string[];
 
   /** Starts a proxy with a password, which forwards requests and opens tunnels to the server. */
-  async function start(target: ScriptedServer): Promise<void> {
+  async function start(target: ScriptedServer, tls?: ServerOptions): Promise<void> {
     asked = [];
     const isKnown = (request: IncomingMessage) => {
       asked.push(`${request.method} ${request.url}`);
       return request.headers['proxy-authorization'] === credentials;
     };
-    proxy = createServer((request, response) => {
+    proxy = tls === undefined ? createServer() : createSecureServer(tls);
+    proxy.on('request', (request, response) => {
       response.writeHead(isKnown(request) ? 200 : 407).end('{}');
     });
     proxy.on('connect', (request, socket) => {
@@ -123,6 +127,25 @@ describe('a proxy', () => {
     expect(asked).toEqual(['CONNECT reg.example:443']);
     expect(bed.network.dialed).toEqual(['proxy.example:3128']);
   });
+
+  it.each(['http', 'https'])(
+    'by %s gives a slow reader the whole layer, although it closes first',
+    async (scheme) => {
+      const body = randomBytes(1_000_000);
+      const digest = `sha256:${createHash('sha256').update(body).digest('hex')}`;
+      const target = await serve(() => ({ body }), await certificateOf(bed.root, 'reg.example'));
+      await start(target, scheme === 'https' ? await certificateOf(bed.root, 'proxy.example') : undefined);
+      const registries = proxied(`${scheme}://me:p%40ss@proxy.example:3128`);
+      const client = await registries.client(parseReference('reg.example/web:1'), undefined);
+      let size = 0;
+      for await (const chunk of client.blob({ digest, size: body.length }, signal)) {
+        size += chunk.length;
+        await delay(10);
+      }
+      expect(size).toBe(body.length);
+      expect(target.asked.filter(({ path }) => path.includes('/blobs/'))).toHaveLength(1);
+    },
+  );
 
   it('forwards requests without TLS', async () => {
     await start(await serve(() => undefined));

@@ -121,7 +121,9 @@ function openTunnel(socket: Socket, proxy: URL, url: URL, signal: AbortSignal): 
   return inTime(asked, signal, `an answer of the proxy ${proxy.host}`, (done, fail) => {
     asked.once('connect', ({ statusCode }, tunnel) => {
       if (statusCode === 200) {
-        done(tunnel);
+        // TLS goes on over the socket itself. Over a stream, it would drop unread bytes when the stream closes.
+        tunnel.on('error', () => undefined);
+        done(socket);
         return;
       }
       tunnel.destroy();
