@@ -35,6 +35,13 @@ it.each([
   );
 });
 
+const PSS = '-sigopt rsa_padding_mode:pss';
+
+it('takes a signature by RSA-PSS', async () => {
+  const leaf = await outsideRoot(P256, `${NAMES} ${by(await outsideRoot('rsa:2048'))} ${PSS}`);
+  expect(readBundle(both(leaf)).names).toContain('example.com');
+});
+
 it('takes a root that has signed itself with SHA-1, as HAProxy does', async () => {
   const root = await outsideRoot(P256, '-sha1');
   const leaf = await outsideRoot(P256, `${NAMES} ${by(root)}`);
@@ -44,6 +51,7 @@ it('takes a root that has signed itself with SHA-1, as HAProxy does', async () =
 it('names each mistake, and never the key', async () => {
   const [root, other, weak] = await Promise.all([outsideRoot(), outsideRoot(), outsideRoot('rsa:1024')]);
   const leaf = await outsideRoot(P256, `${NAMES} ${by(root)}`);
+  const rsa = await outsideRoot('rsa:2048');
   const locked = (type: 'pkcs8' | 'sec1') =>
     createPrivateKey(leaf.keyPem).export({ type, format: 'pem', cipher: 'aes-128-cbc', passphrase: 'word' });
   const cases = [
@@ -61,6 +69,7 @@ it('names each mistake, and never the key', async () => {
     [both(weak), 'too weak'],
     [both(await outsideRoot('ed25519', NAMES)), 'unknown to browsers'],
     [both(await outsideRoot(P256, `${NAMES} ${by(root)} -sha1`)), 'too weak'],
+    [both(await outsideRoot(P256, `${NAMES} ${by(rsa)} ${PSS} -sha1`)), 'too weak'],
     [both(await outsideRoot(P256, `${NAMES} ${by(weak)}`)) + weak.certPem, 'too small'],
   ] as const;
   for (const [text, message] of cases) {

@@ -1,7 +1,9 @@
 // Reads a certificate with its chain and key from PEM, and refuses what HAProxy or browsers would refuse.
 // No message quotes the input, because it holds a key.
+import 'reflect-metadata';
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
+import { X509Certificate as ParsedCertificate } from '@peculiar/x509';
 import { errorMessage } from '../../shared/errors.ts';
 import type { CertificateFacts } from '../../shared/model/certificate.ts';
 import { badCertificate } from './errors.ts';
@@ -14,7 +16,7 @@ const MIN_RSA_BITS = 2048;
 const MAX_ISSUER_LENGTH = 100;
 /** Chromium takes no other. */
 const CURVES = ['prime256v1', 'secp384r1'];
-const WEAK_HASH = /md[245]|sha1|ripemd/i;
+const WEAK_HASH = /md[245]|sha-?1|ripemd/i;
 const BLOCK = /-----BEGIN ([A-Z0-9 ]{1,40})-----([^-]*)-----END \1-----/g;
 
 export interface Bundle extends CertificateFacts {
@@ -141,13 +143,9 @@ function checkServable(pem: string, chain: readonly X509Certificate[]): void {
     );
   }
   // Node's OpenSSL no longer looks at signatures here. Nobody checks that of a root.
-  const weak = chain.find(
-    (one) => one.issuer !== one.subject && WEAK_HASH.test(one.signatureAlgorithm ?? ''),
-  );
+  const weak = chain.find((one) => one.issuer !== one.subject && WEAK_HASH.test(signatureOf(one)));
   if (weak !== undefined) {
-    throw badCertificate(
-      `a signature in it is too weak (${weak.signatureAlgorithm}): ask the CA for a new one`,
-    );
+    throw badCertificate(`a signature in it is too weak (${signatureOf(weak)}): ask the CA for a new one`);
   }
   try {
     createSecureContext({ ciphers: 'DEFAULT:@SECLEVEL=2', cert: pem, key: pem });
@@ -156,6 +154,13 @@ function checkServable(pem: string, chain: readonly X509Certificate[]): void {
       `OpenSSL refuses it (${errorMessage(error).split(':').at(-1)}): ask the CA for a new one`,
     );
   }
+}
+
+/** The name of RSA-PSS does not tell its hash, which is SHA-1 by default. */
+function signatureOf({ signatureAlgorithm = '', raw }: X509Certificate): string {
+  return signatureAlgorithm === 'rsassaPss'
+    ? `RSA-PSS with ${new ParsedCertificate(raw).signatureAlgorithm.hash?.name ?? 'SHA-1'}`
+    : signatureAlgorithm;
 }
 
 function namesOf(leaf: X509Certificate): readonly string[] {
