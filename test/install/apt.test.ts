@@ -30,10 +30,11 @@ systemctl stop apt-daily.timer apt-daily-upgrade.timer
 echo 'Acquire::Retries "0"; APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/test
 echo '$nrconf{restart} = "a";' >/etc/needrestart/conf.d/test.conf`;
 /**
- * The package of 1.2.0 gets the Node.js of this test, which needs libatomic. The released one did not. So the host borrows the
- * library behind dpkg's back, and the upgrade must bring its package.
+ * The package of 1.2.0 gets the Node.js of this test, which needs libatomic. The released one did not. So a host without it
+ * borrows the library behind dpkg's back, and the upgrade must bring its package.
  */
 const BORROW_LIBATOMIC = `
+! ldconfig -p | grep -q libatomic || exit 0
 dpkg -x /var/cache/apt/archives/libatomic1_*.deb borrowed
 cp borrowed/usr/lib/*/libatomic.so.1 /usr/local/lib && ldconfig`;
 const SERVE = `
@@ -197,7 +198,7 @@ describe.runIf(isWanted)('a repository for apt', { timeout: SERVER_LIMIT_MS }, (
         );
         await expect.poll(() => servers.sh(1, 'pgrep -xc conmon')).toBe('2');
       });
-      await servers.sh(1, 'rm /usr/local/lib/libatomic.so.1; ldconfig');
+      await servers.sh(1, 'rm -f /usr/local/lib/libatomic.so.1; ldconfig');
       expect(await state(1)).toBe(`${SKEIN_VERSION} active`);
       expect(await journal(1)).toBe('');
       const logs = 'journalctl -a; cat /var/log/apt/* /var/log/unattended-upgrades/*';
