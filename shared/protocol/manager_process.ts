@@ -14,18 +14,11 @@ const MAX_SEMI_SPACE_MIB = 16;
 /** What the heap may gain between two full collections. V8 by itself lets a large leader's heap grow fourfold. */
 const HEAP_GROWTH_PERCENT = 100;
 
-/**
- * Buffers and connections then count as part of the heap. A large leader needs half as many full collections.
- * Only for the V8 of Node.js 26, because Node.js does not start with a flag that its V8 lacks.
- */
-const V8_14_ARGUMENTS = ['--external-memory-accounted-in-global-limit'];
-
 /** Node's own arguments for the manager process. */
 export const MANAGER_NODE_ARGUMENTS: readonly string[] = [
   `--max-old-space-size=${MAX_OLD_SPACE_MIB}`,
   `--max-semi-space-size=${MAX_SEMI_SPACE_MIB}`,
   `--heap-growing-percent=${HEAP_GROWTH_PERCENT}`,
-  ...(process.versions.v8.startsWith('14.') ? V8_14_ARGUMENTS : []),
 ];
 
 /** How the manager comes up. */
