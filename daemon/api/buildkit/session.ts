@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname } from 'node:path';
-import { Duplex, finished, pipeline, type Readable, Transform, type Writable } from 'node:stream';
+import { Duplex, finished, type Readable, Transform, type Writable } from 'node:stream';
 import { Client, credentials, Metadata, status } from '@grpc/grpc-js';
+import { pipe } from '../../../shared/async/pipe.ts';
 import { untilAborted } from '../../../shared/async/until_aborted.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import {
@@ -81,7 +82,8 @@ export class Session {
   joinAgent(id: string, step: Duplex): void {
     try {
       const call = this.call(CLIENT_METHODS.agent, { 'buildkit.ssh.id': [id] });
-      pipeline(step, bytesIn(call), step, () => call.cancel());
+      const cancel = () => call.cancel();
+      pipe(step, bytesIn(call), step).then(cancel, cancel);
     } catch {
       step.destroy();
     }
@@ -103,7 +105,8 @@ export class Session {
     const server = createServer((own) => {
       server.close();
       const received = new Transform({ transform: (chunk, _encoding, done) => done(null, input(chunk)) });
-      pipeline(own, connection, received, own, () => connection.destroy());
+      const end = () => connection.destroy();
+      pipe(own, connection, received, own).then(end, end);
     });
     await once(server.listen(this.socketPath), 'listening');
     server.on('error', () => connection.destroy());

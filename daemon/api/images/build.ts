@@ -1,7 +1,8 @@
 // Images of Dockerfiles: /build for the classic builder's clients, and /grpc and /session for those of BuildKit.
 import type { IncomingMessage } from 'node:http';
-import { type Duplex, pipeline } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import { pipe } from '../../../shared/async/pipe.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 import type { Id } from '../../../shared/model/meta.ts';
@@ -120,7 +121,8 @@ export function buildRoutes(
     const step = builder.agents.take(upgrade.id);
     const { connection } = answerUpgrade(upgrade)('application/octet-stream');
     // The step hears of a failure by the end of its connection.
-    pipeline(step, connection, step, () => connection.destroy());
+    const end = () => connection.destroy();
+    pipe(step, connection, step).then(end, end);
   });
 }
 

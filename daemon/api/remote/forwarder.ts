@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { behindStream } from '../../../shared/async/behind_stream.ts';
 import { inBatches } from '../../../shared/async/batches.ts';
+import { pipe } from '../../../shared/async/pipe.ts';
 import { systemClock } from '../../../shared/clock.ts';
 import { errorMessage, SkeinError } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
@@ -182,7 +183,7 @@ export class Forwarder {
     reply.raw.writeHead(statusCode, headers);
     // Clients of a stream wait for the headers, which may come long before the first output.
     reply.raw.flushHeaders();
-    await pipeline(answer, reply.raw).catch((error: unknown) =>
+    await pipe(answer, reply.raw).catch((error: unknown) =>
       this.log.debug({ node: nodeId, error: errorMessage(error) }, 'a forwarded answer was cut'),
     );
   }

@@ -1,10 +1,12 @@
 // Answers that go on while something happens: events, logs, progress, archives. The headers leave at once, because
 // docker waits for them. When the client goes, the source ends.
 import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import type { FastifyReply } from 'fastify';
+import { pipe } from '../../../shared/async/pipe.ts';
 import { errorMessage } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/log.ts';
+
+const CLIENT_GONE: readonly unknown[] = ['ERR_STREAM_PREMATURE_CLOSE', 'ERR_STREAM_UNABLE_TO_PIPE'];
 
 /**
  * Sends what the source gives as it comes, with exactly this content type (docker compares it as text). A
@@ -24,7 +26,7 @@ export function sendStream(
   }
   raw.setHeader('content-type', contentType);
   raw.flushHeaders();
-  pipeline(Readable.from(source, { objectMode: false }), raw).catch((error: unknown) => {
+  pipe(Readable.from(source, { objectMode: false }), raw).catch((error: unknown) => {
     if (!isClientGone(error)) {
       log.warn({ error: errorMessage(error), url: reply.request.url }, 'an answer was cut short');
     }
@@ -33,5 +35,5 @@ export function sendStream(
 }
 
 function isClientGone(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_STREAM_PREMATURE_CLOSE';
+  return error instanceof Error && 'code' in error && CLIENT_GONE.includes(error.code);
 }
