@@ -12,6 +12,7 @@ import { Daemon } from './daemon.ts';
 import { readInvocation } from './flags/invocation.ts';
 import { isMachineStopping, takeEndMark } from './host/machine_state.ts';
 import { type DaemonOptions, USAGE } from './flags/options.ts';
+import { watchUnhandledErrors } from './unhandled_errors.ts';
 
 /** Handing over leadership, ending the manager and closing the API take a few seconds at most. */
 const STOP_TIMEOUT_MS = 25_000;
@@ -70,13 +71,7 @@ async function run(options: DaemonOptions): Promise<void> {
       (error: unknown) => log.error({ error: errorMessage(error) }, 'cannot reload; nothing has changed'),
     );
   });
-  process.on('unhandledRejection', (reason) => {
-    log.error(
-      { error: reason instanceof Error ? (reason.stack ?? reason.message) : String(reason) },
-      'stopping after an unhandled error',
-    );
-    process.exit(1);
-  });
+  watchUnhandledErrors(log);
   await daemon.start();
 }
 

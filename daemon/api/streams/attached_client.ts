@@ -69,6 +69,9 @@ async function sendLog(
   const options = { follow, stdout, stderr, tail: wants.logs ? -1 : 0, since: 0, until: 0 };
   const format = { timestamps: false, details: false, raw: !isFramed };
   for await (const bytes of logFrames(container, options, format, signal)) {
+    if (connection.destroyed) {
+      return;
+    }
     if (!connection.write(bytes)) {
       await new Promise((resolve) => connection.once('drain', resolve).once('close', resolve));
     }
