@@ -104,6 +104,29 @@ describe('a channel', () => {
     await expect.poll(() => nodeFailures).toMatchObject([{ code: 'channel-cut' }]);
   });
 
+  it('ends on the node when a client goes away that has ended its input', async () => {
+    const { open, nodeEnds } = scene('node-a');
+    const client = open('node-a').resume().end('request');
+    await expect.poll(() => nodeEnds.length).toBe(1);
+    const node = nodeEnds[0] as Duplex;
+    await everything(node);
+    client.destroy();
+    await expect.poll(() => node.closed).toBe(true);
+  });
+
+  it('gives a slow client all that the node said before it went away', async () => {
+    const { open, nodeEnds } = scene('node-a');
+    const client = open('node-a');
+    await expect.poll(() => nodeEnds.length).toBe(1);
+    const node = nodeEnds[0] as Duplex;
+    node.end('answer');
+    await expect.poll(() => client.readableLength).toBeGreaterThan(0);
+    node.destroy();
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(String(await everything(client))).toBe('answer');
+    await expect.poll(() => client.closed).toBe(true);
+  });
+
   it('outlives a short outage of its node, and is cut when the node stays down', async () => {
     const { clock, open, nodeEnds, down } = scene('node-a');
     const client = open('node-a').resume();

@@ -10,7 +10,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { useCluster } from '../cluster/support/cluster.ts';
 import { LOCAL_SSH, run } from '../cluster/support/command.ts';
 import { eventually } from '../cluster/support/eventually.ts';
-import { type Host, lab, logOf, projectRoot, socketOf } from '../cluster/support/lab.ts';
+import { type Host, lab, logOf, projectRoot, runDirectoryOf, socketOf } from '../cluster/support/lab.ts';
 import { service } from '../cluster/support/services.ts';
 import { clientsOfThisRun, Docker, dockerClients } from '../support/api/docker_client.ts';
 
@@ -140,6 +140,30 @@ test('attach ends with the exit code of a task on another node', async () => {
   await once(skein.stdout, 'data');
   await lab.exec('h3', ['skein', 'exec', '-d', 'ending.1', 'touch', '/tmp/end']);
   expect(await closed).toEqual([5, null]);
+});
+
+test("a client that dies while attached leaves no file open on the container's node", async () => {
+  const Command = ['/bin/sh', '-c', 'while sleep 0.2; do echo tick; done'];
+  const placement = { Constraints: ['node.hostname==h3'] };
+  await cluster.on('h1').createService(service('ticking', { container: { Command }, placement }));
+  await cluster.whole('ticking', 1);
+  const [task] = await cluster.on('h1').tasks('ticking');
+  const pid = (await readFile(`${runDirectoryOf('h3')}/skeind.pid`, 'utf8')).trim();
+  const openLogs = async () => {
+    const { stdout } = await run('find', [`/proc/${pid}/fd`, '-lname', `*${task?.ID}*/log-*`], {
+      mayFail: true,
+    });
+    return stdout.split('\n').length - 1;
+  };
+  const skein = spawn(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf('h2')}`, 'attach', 'ticking']);
+  onTestFinished(async () => {
+    skein.kill('SIGKILL');
+    await cluster.on('h1').call('DELETE', '/services/ticking');
+  });
+  await once(skein.stdout, 'data');
+  const whileAttached = await openLogs();
+  skein.kill('SIGKILL');
+  await expect.poll(openLogs).toBeLessThan(whileAttached);
 });
 
 test('skein ps --cluster lists the containers of all nodes', async () => {

@@ -23,6 +23,7 @@ export class ChannelStream extends Duplex {
   /** Lets the writer go on, when it has filled a message. */
   private blocked: Done | undefined;
   private finished: Done | undefined;
+  private hasSentEnd = false;
   private hasEnded = false;
   private wake: (() => void) | undefined;
   private incoming: AsyncIterator<ChannelMessage> | undefined;
@@ -44,6 +45,7 @@ export class ChannelStream extends Duplex {
       if (this.written.length > 0 && this.turnEnd === undefined) {
         yield { kind: 'data', data: this.takeMessage() };
       } else if (this.written.length === 0 && this.finished !== undefined) {
+        this.hasSentEnd = true;
         yield { kind: 'end' };
         this.finished();
         return;
@@ -122,12 +124,24 @@ export class ChannelStream extends Duplex {
         this.push(null);
         // The manager ends the call when this side has ended too: the last bytes have arrived then.
         await messages.next().catch(() => undefined);
+        if (!this.hasSentEnd) {
+          this.closeWhenRead();
+        }
         return;
       }
       if (next.value.kind === 'data' && !this.push(next.value.data)) {
         this.isReading = false;
         return;
       }
+    }
+  }
+
+  /** The other side is gone, so no write can arrive. What it has sent is whole, and a slow reader still gets it. */
+  private closeWhenRead(): void {
+    if (this.readableEnded) {
+      this.destroy();
+    } else {
+      this.once('end', () => this.destroy());
     }
   }
 
