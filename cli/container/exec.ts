@@ -92,31 +92,16 @@ async function runExec(
   const connection = await api.upgrade(`/exec/${id}/start`, {
     body: { Detach: false, Tty: options.tty, ConsoleSize: size },
   });
-  let isInterrupted = false;
   const forget = context.onSignal((signal) => {
-    if (signal !== 'SIGWINCH') {
-      // The command goes on, as with docker.
-      isInterrupted = true;
-      connection.destroy();
-    } else if (options.tty) {
+    if (signal === 'SIGWINCH' && options.tty) {
       const query = { h: stdout.rows, w: stdout.columns };
       // The command may have ended a moment ago.
       api.post(`/exec/${id}/resize`, { query }).catch(() => undefined);
     }
   });
-  try {
-    if ((await joinStreams(context, connection, options)) === 'detached') {
-      return 0;
-    }
-  } catch (error) {
-    if (!isInterrupted) {
-      throw error;
-    }
-  } finally {
-    forget();
-  }
-  if (isInterrupted) {
-    return EXIT_INTERRUPTED;
+  const how = await joinStreams(context, connection, options).finally(forget);
+  if (how !== 'ended') {
+    return how === 'detached' ? 0 : EXIT_INTERRUPTED;
   }
   const { ExitCode } = await api.get<{ readonly ExitCode: number | null }>(`/exec/${id}/json`);
   if (ExitCode === null) {

@@ -186,6 +186,20 @@ describe('skein run', () => {
     ]);
   });
 
+  it.each([
+    ['run --sig-proxy=false web:1', 'SIGINT', false],
+    ['attach --sig-proxy=false c1', 'SIGINT', false],
+    ['attach --no-stdin c1', 'SIGTERM', true],
+  ])('%s ends at %s, and leaves the container running', async (line, signal, Tty) => {
+    daemon.answers = {
+      ...attached(Buffer.alloc(0)),
+      'UPGRADE /containers/c1/attach': { staysOpen: true },
+      'GET /containers/c1/json': { json: { State: { Running: true }, Config: { Tty } } },
+    };
+    expect(await run(line.split(' '), { signal })).toMatchObject({ code: 130 });
+    expect(daemon.asked.map(({ path }) => path)).not.toContain('/containers/c1/kill');
+  });
+
   it('-d prints the id', async () => {
     expect(await run(['run', '-d', 'web:1'])).toMatchObject({ code: 0, stdout: 'c1\n' });
     expect(body()).not.toHaveProperty('AttachStdout');

@@ -3,7 +3,7 @@ import { ApiError } from '../client/client.ts';
 import { jsonLines } from '../client/json_lines.ts';
 import { defineCommand } from '../command.ts';
 import type { Context } from '../context.ts';
-import { CliError, EXIT_FAILURE, EXIT_USAGE } from '../errors.ts';
+import { CliError, EXIT_FAILURE, EXIT_INTERRUPTED, EXIT_USAGE } from '../errors.ts';
 import { chosenStreams } from './options/attach_flags.ts';
 import type { Streams } from './options/create_body.ts';
 import { createContainer } from './create_container.ts';
@@ -57,7 +57,7 @@ export interface RunOptions {
   readonly isStarted?: boolean;
 }
 
-/** @returns the container's exit code, or 0 when the user leaves it running */
+/** @returns the container's exit code, or 0 when the user leaves it running by the keys */
 export async function runAttached(
   context: Context,
   id: string,
@@ -82,7 +82,7 @@ export async function runAttached(
     }
   });
   try {
-    const joined = joinStreams(context, connection, { tty, stdin: streams.stdin, detachKeys });
+    const joined = joinStreams(context, connection, { tty, stdin: streams.stdin, detachKeys, passesSignals });
     joined.catch(() => undefined);
     if (isStarted) {
       void resize(context, id, tty);
@@ -93,9 +93,10 @@ export async function runAttached(
         throw error;
       });
     }
-    if ((await joined) === 'detached') {
+    const how = await joined;
+    if (how !== 'ended') {
       ended.destroy();
-      return 0;
+      return how === 'detached' ? 0 : EXIT_INTERRUPTED;
     }
     for await (const { StatusCode } of jsonLines<{ readonly StatusCode: number }>(ended)) {
       return StatusCode;

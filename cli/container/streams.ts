@@ -14,14 +14,16 @@ export interface JoinOptions {
   readonly tty: boolean;
   readonly stdin: boolean;
   readonly detachKeys: string | undefined;
+  /** The caller passes signals on to the container. Otherwise they end the connection, and the program goes on. */
+  readonly passesSignals?: boolean;
 }
 
-/** @returns how the connection ended: by itself, or because the user typed the keys to leave */
+/** @returns how the connection ended: by itself, because the user typed the keys to leave, or by a signal */
 export async function joinStreams(
-  { stdin, stdout, stderr, setRawTerminal }: Context,
+  { stdin, stdout, stderr, setRawTerminal, onSignal }: Context,
   connection: Duplex,
-  { tty, stdin: hasInput, detachKeys = DETACH_KEYS }: JoinOptions,
-): Promise<'ended' | 'detached'> {
+  { tty, stdin: hasInput, detachKeys = DETACH_KEYS, passesSignals = false }: JoinOptions,
+): Promise<'ended' | 'detached' | 'interrupted'> {
   const isRaw = tty && hasInput && stdin.isTTY === true;
   const keys = new KeySequence(detachKeys);
   let isDetached = false;
@@ -37,17 +39,29 @@ export async function joinStreams(
   const onEnd = (): void => {
     connection.end();
   };
-  if (isRaw) {
-    await setRawTerminal(true);
-  }
+  let isInterrupted = false;
+  const forget = onSignal((signal) => {
+    if (signal !== 'SIGWINCH' && !passesSignals) {
+      isInterrupted = true;
+      connection.destroy();
+    }
+  });
   try {
+    if (isRaw) {
+      await setRawTerminal(true);
+    }
     if (hasInput) {
       stdin.on('data', onInput);
       stdin.once('end', onEnd);
       stdin.resume();
     }
     await copyOutput(connection, tty ? (chunk) => [[stdout, chunk]] : framesTo(stdout, stderr));
+  } catch (error) {
+    if (!isInterrupted) {
+      throw error;
+    }
   } finally {
+    forget();
     if (hasInput) {
       stdin.off('data', onInput);
       stdin.off('end', onEnd);
@@ -56,6 +70,9 @@ export async function joinStreams(
     if (isRaw) {
       await setRawTerminal(false);
     }
+  }
+  if (isInterrupted) {
+    return 'interrupted';
   }
   return isDetached ? 'detached' : 'ended';
 }

@@ -24,6 +24,8 @@ export interface Answer {
   readonly json?: unknown;
   /** Sent as it is, in place of JSON. */
   readonly bytes?: Uint8Array | string;
+  /** An upgraded connection stays open until the command closes it. */
+  readonly staysOpen?: boolean;
 }
 
 /** `GET /nodes` to an answer, or to what makes one. */
@@ -48,9 +50,14 @@ export class FakeDaemon {
         query: new URL(request.url ?? '/', 'http://skein').searchParams,
       });
       const made = this.answers[`UPGRADE ${path}`];
-      const { bytes = '' } = typeof made === 'object' ? made : {};
+      const { bytes = '', staysOpen = false } = typeof made === 'object' ? made : {};
       socket.write('HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n');
-      socket.end(bytes);
+      if (staysOpen) {
+        socket.on('error', () => undefined).once('end', () => socket.destroy());
+        socket.resume().write(bytes);
+      } else {
+        socket.end(bytes);
+      }
     });
     this.server.on('request', (request, response) => {
       this.answer(request, response).catch((error: unknown) =>
@@ -135,6 +142,8 @@ export interface RunOptions {
   readonly terminal?: { readonly columns: number; readonly rows: number };
   /** Ctrl-C after so many virtual milliseconds. */
   readonly interruptAfterMs?: number;
+  /** The process gets this signal as soon as the command listens for signals. */
+  readonly signal?: string;
 }
 
 /** Virtual now: sleeping moves it, so that waits of seconds take none. */
@@ -166,7 +175,11 @@ export async function skein(words: readonly string[], options: RunOptions = {}):
       }
     },
     interrupt: { signal: () => interrupt.signal },
-    onSignal: () => () => undefined,
+    onSignal: (listener: (signal: string) => void) => {
+      const { signal } = options;
+      const sent = signal === undefined ? undefined : setImmediate(listener, signal);
+      return () => clearImmediate(sent);
+    },
     setRawTerminal: async () => undefined,
   });
   const code = await run(words, { ...outputs, env, context });
