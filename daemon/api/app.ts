@@ -199,10 +199,12 @@ async function sendError(
   // fastify's own refusals (body too large, bad content length) carry a status; anything else is a defect.
   const status = error.statusCode ?? 500;
   if (status >= 500) {
-    log.error(
-      { error: error.stack ?? error.message, method: request.method, url: request.url },
-      'a request failed',
-    );
+    const { method, url } = request;
+    if (reply.raw.destroyed) {
+      log.info({ error: error.message, method, url }, 'a client left before its answer');
+    } else {
+      log.error({ error: error.stack ?? error.message, method, url }, 'a request failed');
+    }
     return reply.code(500).send({ message: "internal error: see the daemon's log" });
   }
   // A client cut off while it sends its body would report a broken pipe instead of the reason.
