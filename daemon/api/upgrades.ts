@@ -7,6 +7,7 @@ import { readableMessage, SkeinError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/log.ts';
 import { httpStatus, notImplemented } from './errors.ts';
 import { Query } from './request.ts';
+import { noticeDeath } from './streams/hijack.ts';
 import { stripVersion } from './version.ts';
 
 export interface UpgradeRequest {
@@ -90,9 +91,10 @@ export class Upgrades {
     });
   }
 
-  /** Closes the connection when the daemon stops. Also for a connection that left HTTP without an upgrade. */
+  /** Closes the connection when the daemon stops or the client dies. Also for one that left HTTP without an upgrade. */
   keep(socket: Duplex): void {
     this.sockets.add(socket);
+    noticeDeath(socket);
     socket.once('close', () => this.sockets.delete(socket));
     socket.on('error', (error: Error) =>
       this.log.debug({ error: error.message }, 'the connection of a client failed'),

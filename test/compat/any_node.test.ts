@@ -143,11 +143,11 @@ test('attach ends with the exit code of a task on another node', async () => {
 });
 
 test("a client that dies while attached leaves no file open on the container's node", async () => {
-  const Command = ['/bin/sh', '-c', 'while sleep 0.2; do echo tick; done'];
+  const Command = ['/bin/sleep', '1000'];
   const placement = { Constraints: ['node.hostname==h3'] };
-  await cluster.on('h1').createService(service('ticking', { container: { Command }, placement }));
-  await cluster.whole('ticking', 1);
-  const [task] = await cluster.on('h1').tasks('ticking');
+  await cluster.on('h1').createService(service('silent', { container: { Command }, placement }));
+  await cluster.whole('silent', 1);
+  const [task] = await cluster.on('h1').tasks('silent');
   const pid = (await readFile(`${runDirectoryOf('h3')}/skeind.pid`, 'utf8')).trim();
   const openLogs = async () => {
     const { stdout } = await run('find', [`/proc/${pid}/fd`, '-lname', `*${task?.ID}*/log-*`], {
@@ -155,15 +155,15 @@ test("a client that dies while attached leaves no file open on the container's n
     });
     return stdout.split('\n').length - 1;
   };
-  const skein = spawn(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf('h2')}`, 'attach', 'ticking']);
+  const before = await openLogs();
+  const skein = spawn(`${projectRoot}bin/skein`, ['-H', `unix://${socketOf('h2')}`, 'attach', 'silent']);
   onTestFinished(async () => {
     skein.kill('SIGKILL');
-    await cluster.on('h1').call('DELETE', '/services/ticking');
+    await cluster.on('h1').call('DELETE', '/services/silent');
   });
-  await once(skein.stdout, 'data');
-  const whileAttached = await openLogs();
+  await expect.poll(openLogs).toBe(before + 1);
   skein.kill('SIGKILL');
-  await expect.poll(openLogs).toBeLessThan(whileAttached);
+  await expect.poll(openLogs).toBe(before);
 });
 
 test('skein ps --cluster lists the containers of all nodes', async () => {

@@ -15,7 +15,7 @@ import { admissionOf } from '../access/admission.ts';
 import { limitedCallerOf } from '../access/caller.ts';
 import { clientName, headersWithClient } from '../client_name.ts';
 import { callContext } from '../request.ts';
-import { readUpgradeBody, takeConnection, takeUpgraded } from '../streams/hijack.ts';
+import { noticeDeath, readUpgradeBody, takeConnection, takeUpgraded } from '../streams/hijack.ts';
 import { frame } from '../streams/log_stream.ts';
 import { taskFields } from '../swarm/task_fields.ts';
 import type { ForwardableUpgrade } from '../upgrades.ts';
@@ -260,6 +260,7 @@ export class Forwarder {
     await drain(raw);
     reply.hijack();
     const socket = takeConnection(raw);
+    noticeDeath(socket);
     const channel = this.channels.take(nodeId);
     channel.write(wholeRequest(raw, url, [...without(named, /^connection$/i), 'Connection', 'close'], body));
     this.join({ connection: socket }, channel, url);

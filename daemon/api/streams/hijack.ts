@@ -2,6 +2,7 @@
 // an upgrade, and for those that do not. The body of the request never gets into the streams.
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { systemClock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
 
 /** Answers the request with this content type, and returns how the streams travel. */
@@ -15,6 +16,9 @@ export type Answer = (contentType: string) => {
 
 /** The end of an empty body that a client sends in chunks. */
 const EMPTY_CHUNKED = Buffer.from('0\r\n\r\n');
+
+/** How often a client that has ended its input is checked. */
+const PROBE_MS = 5_000;
 
 /** What Node passes to a listener for `upgrade`. */
 interface Upgrade {
@@ -54,6 +58,24 @@ export function takeConnection({ socket }: IncomingMessage): Duplex {
   // The channel of a manager is a plain stream, without time-outs.
   socket.setTimeout?.(0);
   return socket;
+}
+
+/**
+ * Closes the connection of a client that has died. It looks like one that has only ended its input, until something is
+ * written, and a container may be silent for ever. An empty write fails on a unix socket whose peer is gone.
+ */
+export function noticeDeath(connection: Duplex): void {
+  const probe = (): void => {
+    if (connection.destroyed) {
+      return;
+    }
+    if (connection.readableEnded && connection.writable && connection.writableLength === 0) {
+      connection.write('');
+    }
+    timer = systemClock.after(PROBE_MS, probe);
+  };
+  let timer = systemClock.after(PROBE_MS, probe);
+  connection.once('close', () => timer.cancel());
 }
 
 /**

@@ -23,7 +23,6 @@ export class ChannelStream extends Duplex {
   /** Lets the writer go on, when it has filled a message. */
   private blocked: Done | undefined;
   private finished: Done | undefined;
-  private hasSentEnd = false;
   private hasEnded = false;
   private wake: (() => void) | undefined;
   private incoming: AsyncIterator<ChannelMessage> | undefined;
@@ -45,7 +44,6 @@ export class ChannelStream extends Duplex {
       if (this.written.length > 0 && this.turnEnd === undefined) {
         yield { kind: 'data', data: this.takeMessage() };
       } else if (this.written.length === 0 && this.finished !== undefined) {
-        this.hasSentEnd = true;
         yield { kind: 'end' };
         this.finished();
         return;
@@ -82,7 +80,7 @@ export class ChannelStream extends Duplex {
 
   /** The chunks are copied later, so the writer must not use their memory again. */
   override _writev(chunks: readonly { readonly chunk: Buffer }[], done: Done): void {
-    for (const { chunk } of chunks) {
+    for (const { chunk } of chunks.filter((write) => write.chunk.length > 0)) {
       this.written.push(chunk);
       this.writtenBytes += chunk.length;
     }
@@ -124,7 +122,7 @@ export class ChannelStream extends Duplex {
         this.push(null);
         // The manager ends the call when this side has ended too: the last bytes have arrived then.
         await messages.next().catch(() => undefined);
-        if (!this.hasSentEnd) {
+        if (!this.writableFinished) {
           this.closeWhenRead();
         }
         return;
