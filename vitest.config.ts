@@ -44,6 +44,7 @@ const ALONE = [
   'cli/client/ssh.test.ts',
   'cli/contexts/reach.test.ts',
   'daemon/api/containers/json/container_stats.test.ts',
+  'daemon/api/streams/console_client.test.ts',
   'daemon/host/machine_state.test.ts',
   'shared/free_memory.test.ts',
   'manager/certificates/acme/client.test.ts',

@@ -205,6 +205,13 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'The client is cut off. Until then the container may have to wait.',
     ],
     [
+      'Time for the last output after its program has ended',
+      'daemon/api',
+      'LINGER_MS',
+      'ms',
+      'The client is cut off. The exit code of an `exec` is kept for 5 min.',
+    ],
+    [
       'Pause of a client that copies files (`docker cp`)',
       'worker/container_files',
       'IDLE_MAX_MS',

@@ -10,8 +10,11 @@ import { frame } from './log_stream.ts';
 
 /** A client that took nothing for so long is cut off: the process, which waits for it, goes on. */
 const STALL_MS = 60_000;
-/** After the last byte the client closes its side; one that does not is cut off. */
-const LINGER_MS = 10_000;
+/**
+ * After the last byte the client closes its side; one that does not is cut off. Megabytes may still be on their way to a
+ * slow reader, and no process waits for it.
+ */
+const LINGER_MS = 3_600_000;
 
 export interface ConsoleClient {
   readonly connection: Duplex;
@@ -29,6 +32,9 @@ export interface ConsoleClient {
 
 /** What was written goes out first. */
 export function closeConnection(connection: Duplex): void {
+  if (connection.destroyed) {
+    return;
+  }
   const timer = systemClock.after(LINGER_MS, () => connection.destroy());
   connection.once('close', () => timer.cancel());
   connection.end();
@@ -65,6 +71,7 @@ export function sendOutput(
       return goesOn;
     },
     end: () => {
+      stalled?.cancel();
       const close = (): void => closeConnection(connection);
       ended().then(close, close);
     },
