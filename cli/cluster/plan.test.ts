@@ -231,3 +231,10 @@ describe('upgrades', () => {
     expect(plan(members(nodes).slice(0, 2)).notes).toEqual(['node h4 is not named, and stays at 1.9.0']);
   });
 });
+
+it('does not blame the ports of a member whose skeind is stopped', () => {
+  const [first, second] = members([node(1, 'leader'), node(2, 'worker')]) as [HostFacts, HostFacts];
+  expect(planCluster([first, { ...second, daemon: undefined }], WISHES).problems).toEqual([
+    expect.stringContaining('h2: skeind does not answer'),
+  ]);
+});

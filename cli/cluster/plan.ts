@@ -179,6 +179,10 @@ function* newcomerProblems(
   { address, role }: HostPlan,
 ): Generator<string> {
   const { first, listenPort, dataPathPort, nodes } = situation;
+  if (host.daemon === undefined && host.hasClusterState) {
+    // It may be a member whose skeind is stopped, so the ports may be its own. `daemonProblems` refuses it.
+    return;
+  }
   if (address === '') {
     yield `it has no fitting address: give --advertise-addr ${host.name}=ADDRESS`;
   }
