@@ -8,7 +8,7 @@ import { destinationArguments, type SshTarget } from '../client/ssh.ts';
 import type { Context } from '../context.ts';
 import { CliError, messageOf } from '../errors.ts';
 import { readHidden } from '../hidden_input.ts';
-import { refusalText } from './login_refusal.ts';
+import { greetingText, refusalText } from './login_refusal.ts';
 
 /** Enough to send the package over a slow line, and for apt to wait for its lock. */
 const SCRIPT_LIMIT_MS = 3_600_000;
@@ -64,6 +64,11 @@ export class Login {
       throw new CliError(
         refusalText(answer.slice(-SAID_MAX).trim() || 'the login runs no commands', this.options),
       );
+    }
+    // Only a first login may have something to say, such as that it made the home folder.
+    const greeting = answer.startsWith('login ') ? '' : await this.run('true');
+    if (greeting !== '') {
+      throw new CliError(greetingText(greeting));
     }
     this.sshAddress = address;
     if (way === 'sudo') {

@@ -1,7 +1,9 @@
-// Adds advice to what ssh or a server says when a login fails. Pure.
+// Adds advice to what ssh or a server says when a login fails, or is of no use. Pure.
 import type { SshTarget } from '../client/ssh.ts';
 
 const NEEDS_SUDO = 'That user needs sudo. Without a terminal, sudo must not ask for a password.';
+/** Characters that are enough to find the line. */
+const GREETING_SHOWN = 40;
 
 interface Host {
   /** As the user wrote it. */
@@ -14,6 +16,12 @@ export function refusalText(said: string, { name, target }: Host): string {
   const words = said.replace(`${target.user}@${target.host}: Permission denied`, 'Permission denied');
   const advice = adviceFor(said, name.slice(name.lastIndexOf('@') + 1));
   return advice === undefined ? words : `${words}\n${advice}`;
+}
+
+/** skeind's answers come by the same standard output. */
+export function greetingText(greeting: string): string {
+  const line = JSON.stringify(greeting.trim().slice(0, GREETING_SHOWN));
+  return `its login shell prints ${line} before each command. Let its start files, such as ~/.bashrc, print only on a terminal`;
 }
 
 function adviceFor(said: string, address: string): string | undefined {
