@@ -58,7 +58,8 @@ export class Login {
     const answer = await this.run(WHO_AM_I).catch((error: unknown) => {
       throw new CliError(refusalText(messageOf(error), this.options), { cause: error });
     });
-    const [, way, , , address = ''] = /^login .*/m.exec(answer)?.[0].split(' ') ?? [];
+    const [, way, , , address = ''] =
+      /login (?:root|none|sudo|password)\b.*/.exec(answer)?.[0].split(' ') ?? [];
     if (way === undefined) {
       // Older cloud images refuse root with exit code 0.
       throw new CliError(

@@ -34,6 +34,7 @@ it.each([
   ['root@a', `echo 'root@a: ${DENIED}' >&2; exit 255`, `root@a: ${DENIED}\nGive ssh the right key`],
   ['root@a', `echo 'me@jump: ${DENIED}' >&2; exit 255`, `root@a: me@jump: ${DENIED}`],
   ['root@a', 'echo Welcome; case "$*" in *SSH_CONN*) echo login root; esac', 'shell prints "Welcome" before'],
+  ['root@a', 'printf Hi; case "$*" in *SSH_CONN*) echo login root; esac', 'shell prints "Hi" before'],
   ['root@a', 'echo "Host key verification failed." >&2; exit 255', 'compare the fingerprint'],
 ])('says why the login of %s fails when ssh does: %s', async (host, script, text) => {
   const folder = mkdtempSync(`${tmpdir()}/skt-up-`);
