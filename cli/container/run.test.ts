@@ -200,6 +200,15 @@ describe('skein run', () => {
     expect(daemon.asked.map(({ path }) => path)).not.toContain('/containers/c1/kill');
   });
 
+  it('fails if the daemon says that the output is incomplete', async () => {
+    daemon.answers = attached(Buffer.concat([frame(1, 'out'), frame(3, 'incomplete\n')]));
+    expect(await run(['run', 'web:1'])).toEqual({
+      code: 1,
+      stdout: 'out',
+      stderr: 'WARNING: slow\nerror from daemon in stream: incomplete\n',
+    });
+  });
+
   it('-d prints the id', async () => {
     expect(await run(['run', '-d', 'web:1'])).toMatchObject({ code: 0, stdout: 'c1\n' });
     expect(body()).not.toHaveProperty('AttachStdout');

@@ -89,13 +89,11 @@ export async function runAttached(
     } else {
       await start(context, id).catch((error: unknown) => {
         connection.destroy();
-        ended.destroy();
         throw error;
       });
     }
     const how = await joined;
     if (how !== 'ended') {
-      ended.destroy();
       return how === 'detached' ? 0 : EXIT_INTERRUPTED;
     }
     for await (const { StatusCode } of jsonLines<{ readonly StatusCode: number }>(ended)) {
@@ -104,6 +102,7 @@ export async function runAttached(
     throw new CliError('the daemon did not say how the container ended', { exitCode: EXIT_USAGE });
   } finally {
     forget();
+    ended.destroy();
   }
 }
 

@@ -1,12 +1,16 @@
 // Joins the streams of a container with those of the command. Without a terminal the daemon sends both outputs in frames of
 // one connection: 8 bytes of header, then the data.
 import type { Duplex } from 'node:stream';
-import type { Context, Output } from '../context.ts';
+import type { Context } from '../context.ts';
+import { CliError } from '../errors.ts';
 import { writePaced } from '../paced_write.ts';
 
 const HEADER_BYTES = 8;
 const LENGTH_AT = 4;
+const STDOUT = 1;
 const STDERR = 2;
+/** The stream of the daemon's own errors. */
+const SYSTEM = 3;
 /** Docker's keys to leave a container running: ctrl-p, ctrl-q. */
 const DETACH_KEYS = 'ctrl-p,ctrl-q';
 
@@ -20,10 +24,11 @@ export interface JoinOptions {
 
 /** @returns how the connection ended: by itself, because the user typed the keys to leave, or by a signal */
 export async function joinStreams(
-  { stdin, stdout, stderr, setRawTerminal, onSignal }: Context,
+  context: Context,
   connection: Duplex,
   { tty, stdin: hasInput, detachKeys = DETACH_KEYS, passesSignals = false }: JoinOptions,
 ): Promise<'ended' | 'detached' | 'interrupted'> {
+  const { stdin, setRawTerminal, onSignal } = context;
   const isRaw = tty && hasInput && stdin.isTTY === true;
   const keys = new KeySequence(detachKeys);
   let isDetached = false;
@@ -55,7 +60,7 @@ export async function joinStreams(
       stdin.once('end', onEnd);
       stdin.resume();
     }
-    await copyOutput(connection, tty ? (chunk) => [[stdout, chunk]] : framesTo(stdout, stderr));
+    await copyOutput(context, connection, tty ? (chunk) => [[STDOUT, chunk]] : splitFrames());
   } catch (error) {
     if (!isInterrupted) {
       throw error;
@@ -77,35 +82,44 @@ export async function joinStreams(
   return isDetached ? 'detached' : 'ended';
 }
 
-type Split = (chunk: Buffer) => readonly (readonly [to: Output, data: Buffer])[];
+type Part = readonly [stream: number, data: Buffer];
+type Split = (chunk: Buffer) => readonly Part[];
 
-async function copyOutput(connection: Duplex, split: Split): Promise<void> {
+async function copyOutput({ stdout, stderr }: Context, connection: Duplex, split: Split): Promise<void> {
+  let failure = '';
   for await (const chunk of connection) {
-    for (const [to, data] of split(Buffer.from(chunk))) {
-      await writePaced(to, data);
+    for (const [stream, data] of split(Buffer.from(chunk))) {
+      if (stream === SYSTEM) {
+        failure += data.toString();
+      } else {
+        await writePaced(stream === STDERR ? stderr : stdout, data);
+      }
     }
+  }
+  if (failure !== '') {
+    throw new CliError(`error from daemon in stream: ${failure.trimEnd()}`);
   }
 }
 
 /** Splits the connection's bytes into frames. A frame may come in several pieces. */
-export function framesTo(stdout: Output, stderr: Output): Split {
+function splitFrames(): Split {
   let rest: Buffer = Buffer.alloc(0);
   let left = 0;
-  let to = stdout;
+  let stream = STDOUT;
   return (chunk) => {
-    const parts: (readonly [Output, Buffer])[] = [];
+    const parts: Part[] = [];
     rest = Buffer.concat([rest, chunk]);
     while (rest.length > 0) {
       if (left === 0) {
         if (rest.length < HEADER_BYTES) {
           break;
         }
-        to = rest[0] === STDERR ? stderr : stdout;
+        stream = rest.readUInt8(0);
         left = rest.readUInt32BE(LENGTH_AT);
         rest = rest.subarray(HEADER_BYTES);
       } else {
         const data = rest.subarray(0, left);
-        parts.push([to, data]);
+        parts.push([stream, data]);
         left -= data.length;
         rest = rest.subarray(data.length);
       }

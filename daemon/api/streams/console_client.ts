@@ -55,6 +55,16 @@ export function sendOutput(
   { ended = () => Promise.resolve(), onCut }: OutputEvents = {},
 ): void {
   let stalled: { cancel(): void } | undefined;
+  /** The client finds the reason behind the output that it has not read yet. */
+  const cutOff = (): void => {
+    const reason = `the client read nothing for ${STALL_MS / 1000} seconds`;
+    log.warn({ limitMs: STALL_MS }, 'an attached client took nothing and is cut off');
+    onCut?.(reason);
+    console.ignore();
+    const words = Buffer.from(`the output is incomplete, because ${reason}\n`);
+    connection.write(isFramed ? frame('system', words) : words);
+    closeConnection(connection);
+  };
   console.listen({
     output: (stream, data) => {
       if (!wants[stream] || connection.destroyed) {
@@ -62,11 +72,7 @@ export function sendOutput(
       }
       const goesOn = connection.write(isFramed ? frame(stream, data) : data);
       if (!goesOn) {
-        stalled ??= systemClock.after(STALL_MS, () => {
-          log.warn({ limitMs: STALL_MS }, 'an attached client took nothing and is cut off');
-          onCut?.(`the client read nothing for ${STALL_MS / 1000} seconds`);
-          connection.destroy();
-        });
+        stalled ??= systemClock.after(STALL_MS, cutOff);
       }
       return goesOn;
     },
