@@ -202,7 +202,7 @@ export const LIMITS: Readonly<Record<string, readonly Limit[]>> = {
       'daemon/api',
       'STALL_MS',
       'ms',
-      'The output ends with an error. Until then the container may have to wait.',
+      'The output ends with a message. With a terminal, or from `docker run`, the exit code may still be 0. Until then the container may have to wait.',
     ],
     [
       'Time for the last output after its program has ended',

@@ -31,6 +31,10 @@ it('lets the process go on after a minute, and tells the client that its output 
   vi.advanceTimersByTime(60_000);
   expect(console.ignore).toHaveBeenCalled();
   const words = Buffer.from('the output is incomplete, because the client read nothing for 60 seconds\n');
-  const expected = Buffer.concat([frame('stdout', output), frame('system', words)]);
+  const expected = Buffer.concat([
+    frame('stdout', output),
+    frame('stderr', words),
+    frame('system', Buffer.from('output was dropped')),
+  ]);
   expect((await buffer(connection)).equals(expected)).toBe(true);
 });

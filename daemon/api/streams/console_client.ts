@@ -62,7 +62,9 @@ export function sendOutput(
     onCut?.(reason);
     console.ignore();
     const words = Buffer.from(`the output is incomplete, because ${reason}\n`);
-    connection.write(isFramed ? frame('system', words) : words);
+    // The second frame fails the client. `docker run` ignores that one once the container has ended.
+    const frames = [frame('stderr', words), frame('system', Buffer.from('output was dropped'))];
+    connection.write(isFramed ? Buffer.concat(frames) : words);
     closeConnection(connection);
   };
   console.listen({
