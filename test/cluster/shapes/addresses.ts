@@ -22,9 +22,10 @@ export const ADDRESS_SHAPES: readonly Shape[] = [
     isLong: true,
     shapes: [],
     after: async () => {
-      await lab.shape('h1', 'address', MOVED.h1);
-      await expect.poll(() => skein('h1', 'swarm join-token worker')).toContain(`${MOVED.h1}:2377`);
+      // Asked first: the manager starts anew at its new address, and answers 503 meanwhile.
       const join = `swarm join --token ${await token('Worker')} ${MOVED.h1}:2377`;
+      await lab.shape('h1', 'address', MOVED.h1);
+      await expect.poll(() => skein('h1', 'swarm join-token worker')).toContain(join);
       await expect.poll(() => skein('h2', join)).toContain('as a worker');
       await expectMainJob([MOVED.h1, addressOf('h2')]);
       await expectNoAlarm();
