@@ -20,9 +20,9 @@ const isLong = process.env['SKEIN_LONG_TESTS'] === '1';
 const ORDERS = isLong ? 200 : 30;
 const ORDERS_PER_ROUND = ORDERS / 5;
 /** How long the disorder may last at most, however slow the machine. */
-const DISORDER_MS = 240_000;
+const DISORDER_MS = isLong ? 900_000 : 240_000;
 const PAUSE_MS = 60;
-const TEST_LIMIT_MS = 400_000;
+const TEST_LIMIT_MS = DISORDER_MS + 160_000;
 const NETWORKS = ['red', 'blue'] as const;
 /** Small, so that addresses are soon given again. */
 const SUBNETS = [{ Subnet: '10.201.7.0/26' }, { Subnet: 'fd00:201:7::/64' }];
