@@ -2,6 +2,7 @@
 // The store must have committed a node before that node gets its certificate.
 import { Semaphore } from '../../shared/async/semaphore.ts';
 import { ownTurn } from '../../shared/async/slices.ts';
+import { SkeinError } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import { roleOfToken } from '../../shared/identity/token.ts';
 import type { Logger } from '../../shared/log.ts';
@@ -14,6 +15,7 @@ import type {
   IssueCertificateResponse,
 } from '../../shared/protocol/ca.ts';
 import type { CallContext, Peer } from '../../shared/protocol/peer.ts';
+import { leaderMoved } from '../../shared/rpc/errors.ts';
 import type { ReadView, Store } from '../store/api.ts';
 import { clusterOf } from '../store/the_cluster.ts';
 import { WriteBudget } from '../store/commit/write_budget.ts';
@@ -90,6 +92,9 @@ export class CaServer implements CaService {
         throw tokenMissing();
       }
       return await this.renewAlone(request.csrPem, context.peer.nodeId);
+    } catch (error) {
+      // A request makes one commit, and raft has refused it. So the manager that was asked may repeat it.
+      throw error instanceof SkeinError && error.code === 'not-leader' ? leaderMoved('') : error;
     } finally {
       this.running -= 1;
     }
