@@ -30,7 +30,12 @@ describe('a change of a home', () => {
     await store.update((tx) => changeHome(tx, 'removed', 'data', noRecord('n1')));
     expect(lines).toMatchObject([
       { data: 'data', node: 'h1', event: 'started', from: 'none', to: 'home', generation: 2 },
-      { event: 'removed', from: 'home', to: 'none', reason: 'A person has deleted the volume' },
+      {
+        event: 'removed',
+        from: 'home',
+        to: 'none',
+        reason: 'The volume was deleted there, by a person or by its mirror',
+      },
     ]);
   });
 

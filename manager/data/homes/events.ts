@@ -144,7 +144,7 @@ export const HOME_CHANGES = [
     event: 'removed',
     from: RECORDED,
     to: 'none',
-    scenario: 'A person has deleted the volume',
+    scenario: 'The volume was deleted there, by a person or by its mirror',
   },
   // Reports of nodes
   {
