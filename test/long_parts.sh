@@ -42,7 +42,7 @@ long_part() {
       command -v qemu-system-aarch64 >/dev/null || { skip arm64 'qemu-system-arm cannot be installed here'; return; }
       on_machines test/lab/arm64.test.ts
       ;;
-    mirror-commands) on_machines test/lab/mirror_commands.test.ts ;;
+    mirror-commands) on_machines test/lab/mirror_{commands,growth}.test.ts ;;
     mirror-upgrade) on_machines test/lab/mirror_upgrade.test.ts ;;
     mirror-faults-*) SKEIN_SEEDS=$number on_machines test/lab/mirror_faults.test.ts ;;
   esac

@@ -66,7 +66,7 @@ export interface DiskFiles {
   unmount(): Promise<void>;
   /** Forgets the node's records of the volumes. */
   uninstall(): Promise<void>;
-  grow(): Promise<void>;
+  grow(sizeBytes: number): Promise<void>;
   /** Copies changed labels and receipts onto the disk, for the next home. @throws SkeinError if the disk is nearly full */
   tend(): Promise<void>;
   content(): Promise<DiskContent>;

@@ -310,7 +310,7 @@ export class MirrorDisk {
   private async takeFileStep(step: FileStep, order: DiskOrder): Promise<void> {
     const { files } = this.dependencies;
     if (step === 'grow') {
-      await files.grow();
+      await files.grow(order.sizeBytes);
       return this.save({ grownBytes: order.sizeBytes });
     }
     this.files = 'unknown';

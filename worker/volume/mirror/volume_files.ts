@@ -1,7 +1,7 @@
 // The file system on a mirrored disk. Each volume has a folder there, whose `_data` is bound onto that of the volume.
 // The volume's record stays on the node's own disk, because skeind must not wait for held writes.
-import { mkdir, rename, rmdir, statfs } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, readFile, rename, rmdir, statfs } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { poll } from '../../../shared/async/poll.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
@@ -28,9 +28,12 @@ import { DRBDSETUP, type Run, runner } from './programs.ts';
 const STEP_MS = 6 * 3_600_000;
 /** A task that has ended releases its volumes within this time. */
 const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
+/** The device grows only when the peer has answered. A silent link is given up within this time. */
+const RESIZE_WAIT = { everyMs: 20, limitMs: 8_000 };
 /** The last two keep every flush from DRBD, which can lose one for ever. `Backing` makes each write durable without. */
 const MOUNT_OPTIONS = 'noatime,errors=remount-ro,barrier=0,noinit_itable';
 const LEAST_FREE_SHARE = 0.1;
+const SECTOR_BYTES = 512;
 
 export interface VolumeFilesDependencies {
   readonly clock: Clock;
@@ -71,7 +74,9 @@ export class VolumeFiles implements DiskFiles {
   }
 
   async mount(): Promise<void> {
-    if (!(await isMounted(this.top))) {
+    if (await isMounted(this.top)) {
+      await this.thaw();
+    } else {
       await mkdir(this.top, { recursive: true });
       await this.run(['mount', '-t', 'ext4', '-o', MOUNT_OPTIONS, this.device, this.top]);
     }
@@ -103,6 +108,7 @@ export class VolumeFiles implements DiskFiles {
     const killHolders = () => this.dependencies.killHolders(paths, this.device);
     if (await isMounted(this.top)) {
       await killHolders();
+      await this.thaw();
       await this.run(['umount', this.top]);
     }
     for (const path of paths) {
@@ -119,9 +125,11 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
-  /** Both disks are new where they have grown, so nothing is copied. */
-  async grow(): Promise<void> {
-    await this.run([DRBDSETUP, 'resize', this.device, '--assume-clean']);
+  /** A node that began as the mirror comes here with a device that has the size already. */
+  async grow(sizeBytes: number): Promise<void> {
+    if (!(await this.deviceHas(sizeBytes))) {
+      await this.resizeDevice(sizeBytes);
+    }
     await this.run(['resize2fs', this.device]);
   }
 
@@ -262,6 +270,40 @@ export class VolumeFiles implements DiskFiles {
       ...plain,
       ...(note && { note: { ...note, formerPlaces: [], ...(isEmpty && { wasEmpty: true }) } }),
     };
+  }
+
+  /**
+   * DRBD waits for open writes under the lock that `resume-io` needs. If the link broke then, the host would hang until a reboot.
+   * A frozen file system has no open write.
+   */
+  private async resizeDevice(sizeBytes: number): Promise<void> {
+    try {
+      await this.run(['fsfreeze', '--freeze', this.top]);
+      // Both disks are new where they have grown, so nothing is copied.
+      await this.run([DRBDSETUP, 'resize', this.device, '--assume-clean']);
+      const { clock } = this.dependencies;
+      if (
+        !(await poll({ clock, ...RESIZE_WAIT }, async () => (await this.deviceHas(sizeBytes)) || undefined))
+      ) {
+        throw new SkeinError(
+          'unavailable',
+          'mirror-step-failed',
+          'its peer has not confirmed the new size yet',
+        );
+      }
+    } finally {
+      await this.thaw();
+    }
+  }
+
+  private async deviceHas(sizeBytes: number): Promise<boolean> {
+    const sectors = await readFile(`/sys/block/${basename(this.device)}/size`, 'utf8');
+    return Number(sectors) * SECTOR_BYTES >= sizeBytes;
+  }
+
+  /** An earlier skeind may have ended during `resizeDevice`. It fails for a file system that is not frozen. */
+  private async thaw(): Promise<void> {
+    await this.run(['fsfreeze', '--unfreeze', this.top]).catch(() => undefined);
   }
 
   private async whileUnused(
