@@ -125,7 +125,7 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
-  /** A node that began as the mirror comes here with a device that has the size already. */
+  /** After its first failover, a new home is told to grow although its device has the size already. */
   async grow(sizeBytes: number): Promise<void> {
     if (!(await this.deviceHas(sizeBytes))) {
       await this.resizeDevice(sizeBytes);
@@ -281,10 +281,11 @@ export class VolumeFiles implements DiskFiles {
       await this.run(['fsfreeze', '--freeze', this.top]);
       // Both disks are new where they have grown, so nothing is copied.
       await this.run([DRBDSETUP, 'resize', this.device, '--assume-clean']);
-      const { clock } = this.dependencies;
-      if (
-        !(await poll({ clock, ...RESIZE_WAIT }, async () => (await this.deviceHas(sizeBytes)) || undefined))
-      ) {
+      const hasGrown = await poll(
+        { clock: this.dependencies.clock, ...RESIZE_WAIT },
+        async () => (await this.deviceHas(sizeBytes)) || undefined,
+      );
+      if (!hasGrown) {
         throw new SkeinError(
           'unavailable',
           'mirror-step-failed',
@@ -301,7 +302,7 @@ export class VolumeFiles implements DiskFiles {
     return Number(sectors) * SECTOR_BYTES >= sizeBytes;
   }
 
-  /** An earlier skeind may have ended during `resizeDevice`. It fails for a file system that is not frozen. */
+  /** Also undoes the freeze of a skeind that was killed. Errors are ignored, because fsfreeze fails if nothing is frozen. */
   private async thaw(): Promise<void> {
     await this.run(['fsfreeze', '--unfreeze', this.top]).catch(() => undefined);
   }
