@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type ApiBed, apiBed, SELF } from '../../test/support/api/api_bed.ts';
+import { heldMib } from '../../test/support/garbage.ts';
 import { service, serviceSpec } from '../../test/support/objects.ts';
 import { call, text } from '../../test/support/api/socket_client.ts';
 import { tinyRootfs } from '../../test/support/images/tiny_rootfs.ts';
@@ -216,8 +217,8 @@ describe('over a socket', () => {
   ])(
     'a JSON body of 100 MiB (%s) is refused without being kept; the daemon works on',
     async (_how, length) => {
-      const before = process.memoryUsage().rss;
-      let highest = before;
+      const before = await heldMib();
+      const held = Promise.withResolvers<number>();
       const answer = await call(
         socket,
         {
@@ -228,13 +229,13 @@ describe('over a socket', () => {
         async (send) => {
           for (let sent = 0; sent < 100; sent += 1) {
             await send(Buffer.alloc(MIB, 0x20));
-            highest = Math.max(highest, process.memoryUsage().rss);
           }
+          held.resolve(await heldMib());
         },
       );
       expect(answer.statusCode).toBe(413);
       expect(await text(answer)).toBe('{"message":"the request body is larger than 8 MiB"}');
-      expect((highest - before) / MIB).toBeLessThan(64);
+      expect((await held.promise) - before).toBeLessThan(32);
       expect((await bed.app.inject('/_ping')).statusCode).toBe(200);
     },
   );
