@@ -35,6 +35,8 @@ unmount() {
   points=$(grep " 147:$minor " /proc/self/mountinfo | cut -d' ' -f5 | sort -ru)
   for point in $points; do
     point=$(printf '%b' "$(printf '%s' "$point" | sed 's/\\/\\0/g')")
+    # A skeind that was killed while the disk grew has left it frozen, and that would keep the device open.
+    fsfreeze --unfreeze "$point" 2>/dev/null
     sync --file-system "$point"
     umount --lazy "$point"
     # This also detaches the mounts of other namespaces.
