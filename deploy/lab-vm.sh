@@ -177,7 +177,8 @@ boot_qemu() { # HOST NUMBER BASE WORDS ENGINE
   local host=$1 number=$2 base=$3 words=$4 accel=$5 cpu=host qemu=qemu-system-x86_64 board=pc console=ttyS0
   # qemu emulates the vector and string instructions of later models slowly. Without random addresses it can reuse translations.
   # The kernel's check of its timer panics if this machine is busy at that moment.
-  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps no_timer_check'; }
+  # Under qemu 7.2 a kernel can crash with wrong flags in its allocator, probably at cmpxchg16b. So it does without.
+  [ "$accel" = kvm ] || { accel=tcg,thread=multi; cpu=Westmere; words+=' init_on_alloc=0 norandmaps no_timer_check clearcpuid=cx16'; }
   # Ampere Altra and Graviton 2 have this core.
   if is_arm64 "$base"; then qemu=qemu-system-aarch64 board=virt cpu=neoverse-n1 console=ttyAMA0; fi
   # cache=unsafe: what the guest wrote survives its power-off in the memory of this machine. It need not reach the disk.
