@@ -35,7 +35,7 @@ unmount() {
   points=$(grep " 147:$minor " /proc/self/mountinfo | cut -d' ' -f5 | sort -ru)
   for point in $points; do
     point=$(printf '%b' "$(printf '%s' "$point" | sed 's/\\/\\0/g')")
-    # A skeind that was killed while the disk grew has left it frozen, and that would keep the device open.
+    # A resize that was killed has left the disk frozen, and that would keep the device open.
     fsfreeze --unfreeze "$point" 2>/dev/null
     sync --file-system "$point"
     umount --lazy "$point"

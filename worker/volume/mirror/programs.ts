@@ -9,7 +9,7 @@ import { MIRROR_PLUGIN } from '../../../shared/model/volumes/mirror.ts';
 import { runTool } from '../tool.ts';
 
 /** Debian keeps the drbdsetup for version 8.4 in a folder of its own. */
-const FOLDERS = ['/usr/sbin', '/sbin', '/usr/bin', '/bin', '/usr/lib/drbd', '/lib/drbd'];
+export const FOLDERS = ['/usr/sbin', '/sbin', '/usr/bin', '/bin', '/usr/lib/drbd', '/lib/drbd'];
 export const DRBDSETUP = 'drbdsetup-84';
 const NEEDED = [DRBDSETUP, 'drbdmeta', 'chattr', 'mkfs.ext4', 'resize2fs'];
 /** Before that version, a loop device with direct I/O ignores `chattr +S`, and a power cut would lose writes. */

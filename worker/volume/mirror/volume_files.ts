@@ -1,7 +1,7 @@
 // The file system on a mirrored disk. Each volume has a folder there, whose `_data` is bound onto that of the volume.
 // The volume's record stays on the node's own disk, because skeind must not wait for held writes.
-import { mkdir, readFile, rename, rmdir, statfs } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { mkdir, rename, rmdir, statfs } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { poll } from '../../../shared/async/poll.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { SkeinError } from '../../../shared/errors.ts';
@@ -22,18 +22,16 @@ import { requireRoom, usedBytes } from '../move/room.ts';
 import type { VolumeDefinition } from '../volume_records.ts';
 import type { DiskContent, DiskFiles } from './api.ts';
 import { DiskFolders, PASSING } from './disk_folders.ts';
-import { DRBDSETUP, type Run, runner } from './programs.ts';
+import { type Run, runner } from './programs.ts';
+import { resizeDevice } from './resize_device.ts';
 
 /** Writes may be held for long, and a slow disk copies the largest mirror in this time. */
 const STEP_MS = 6 * 3_600_000;
 /** A task that has ended releases its volumes within this time. */
 const RELEASE_WAIT = { everyMs: 50, limitMs: 30_000 };
-/** The device grows only when the peer has answered. A silent link is given up within this time. */
-const RESIZE_WAIT = { everyMs: 20, limitMs: 8_000 };
 /** The last two keep every flush from DRBD, which can lose one for ever. `Backing` makes each write durable without. */
 const MOUNT_OPTIONS = 'noatime,errors=remount-ro,barrier=0,noinit_itable';
 const LEAST_FREE_SHARE = 0.1;
-const SECTOR_BYTES = 512;
 
 export interface VolumeFilesDependencies {
   readonly clock: Clock;
@@ -125,10 +123,12 @@ export class VolumeFiles implements DiskFiles {
     }
   }
 
-  /** After its first failover, a new home is told to grow although its device has the size already. */
   async grow(sizeBytes: number): Promise<void> {
-    if (!(await this.deviceHas(sizeBytes))) {
-      await this.resizeDevice(sizeBytes);
+    try {
+      await resizeDevice(this.run, { top: this.top, device: this.device }, sizeBytes);
+    } catch (error) {
+      await this.thaw();
+      throw error;
     }
     await this.run(['resize2fs', this.device]);
   }
@@ -272,37 +272,7 @@ export class VolumeFiles implements DiskFiles {
     };
   }
 
-  /**
-   * DRBD waits for open writes under the lock that `resume-io` needs. If the link broke then, the host would hang until a reboot.
-   * A frozen file system has no open write.
-   */
-  private async resizeDevice(sizeBytes: number): Promise<void> {
-    try {
-      await this.run(['fsfreeze', '--freeze', this.top]);
-      // Both disks are new where they have grown, so nothing is copied.
-      await this.run([DRBDSETUP, 'resize', this.device, '--assume-clean']);
-      const hasGrown = await poll(
-        { clock: this.dependencies.clock, ...RESIZE_WAIT },
-        async () => (await this.deviceHas(sizeBytes)) || undefined,
-      );
-      if (!hasGrown) {
-        throw new SkeinError(
-          'unavailable',
-          'mirror-step-failed',
-          'its peer has not confirmed the new size yet',
-        );
-      }
-    } finally {
-      await this.thaw();
-    }
-  }
-
-  private async deviceHas(sizeBytes: number): Promise<boolean> {
-    const sectors = await readFile(`/sys/block/${basename(this.device)}/size`, 'utf8');
-    return Number(sectors) * SECTOR_BYTES >= sizeBytes;
-  }
-
-  /** Also undoes the freeze of a skeind that was killed. Errors are ignored, because fsfreeze fails if nothing is frozen. */
+  /** Undoes the freeze of a resize that was killed. Errors are ignored, because fsfreeze fails if nothing is frozen. */
   private async thaw(): Promise<void> {
     await this.run(['fsfreeze', '--unfreeze', this.top]).catch(() => undefined);
   }
