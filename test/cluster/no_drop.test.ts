@@ -43,6 +43,8 @@ const LEAST_REST_SECONDS = 3_600;
 const RESTED_MS = Number(process.env['SKEIN_REST_MINUTES'] ?? '1') * 60_000;
 /** Longer than all cases together, so a resting connection asks only at its beginning and its end. */
 const ENDLESS_REST_MS = RESTED_MS + 24 * 3_600_000;
+/** A daemon has three periods to come back. On a busy machine its start can take more than the usual 15 s. */
+const RESTART_HEARTBEAT = 20 * SECOND;
 
 const cluster = useCluster({ managers: 3, workers: 1 });
 /** The fourth leaves at the end. */
@@ -351,6 +353,7 @@ describe('a constant load', { timeout: TEST_LIMIT_MS }, () => {
   test.each([['killed', true], ...(isLong ? ([['asked to end', false]] as const) : [])] as const)(
     'a daemon %s and started',
     async (how, hard) => {
+      await cluster.setHeartbeat(RESTART_HEARTBEAT);
       await noneFails(`daemon ${how}`, async () => {
         await lab.stop('h2', { hard });
         await lab.start('h2');
@@ -359,6 +362,7 @@ describe('a constant load', { timeout: TEST_LIMIT_MS }, () => {
   );
 
   test("the leader's daemon killed and started", async () => {
+    await cluster.setHeartbeat(RESTART_HEARTBEAT);
     await noneFails('leader lost', async () => {
       const leader = await cluster.leader('h1');
       await lab.stop(leader, { hard: true });

@@ -99,16 +99,19 @@ export class Cluster {
   /** For machines, where a daemon starts slowly: true gives it time to restart before its node is down. */
   async bePatient(isPatient: boolean): Promise<void> {
     if (isVirtual) {
-      const { Version, Spec } = (await this.on('h1').call('GET', '/swarm')) as {
-        readonly Version: { readonly Index: number };
-        readonly Spec: { readonly Dispatcher?: object };
-      };
-      const HeartbeatPeriod = isPatient ? VIRTUAL_PATIENT_HEARTBEAT_NS : VIRTUAL_HEARTBEAT_NS;
-      await this.on('h1').call('POST', `/swarm/update?version=${Version.Index}`, {
-        ...Spec,
-        Dispatcher: { ...Spec.Dispatcher, HeartbeatPeriod },
-      });
+      await this.setHeartbeat(isPatient ? VIRTUAL_PATIENT_HEARTBEAT_NS : VIRTUAL_HEARTBEAT_NS);
     }
+  }
+
+  async setHeartbeat(periodNs: number): Promise<void> {
+    const { Version, Spec } = (await this.on('h1').call('GET', '/swarm')) as {
+      readonly Version: { readonly Index: number };
+      readonly Spec: { readonly Dispatcher?: object };
+    };
+    await this.on('h1').call('POST', `/swarm/update?version=${Version.Index}`, {
+      ...Spec,
+      Dispatcher: { ...Spec.Dispatcher, HeartbeatPeriod: periodNs },
+    });
   }
 
   /** The leader as this manager sees it. */
