@@ -47,6 +47,71 @@ it('a writer resumes when the leader goes away during the second pass', async ()
   expect(steps).toEqual(['first', 'pause', 'second', 'resume']);
 });
 
+/** @param onPass runs in each second pass, and may start a writer */
+function savedBeside(steps: string[], onPass: (startWriter: () => void) => void): Promise<number> {
+  const containers: object[] = [];
+  const startWriter = () => {
+    const mounts = [{ source: '/not/there', readOnly: false }];
+    containers.push({ id: `db${containers.length}`, phase: 'running', mounts });
+  };
+  const hold = async (id: string) => {
+    steps.push(`pause ${id}`);
+    return { release: async () => undefined, isUnbroken: async () => true };
+  };
+  const runtime = {
+    list: () => containers,
+    onExit: () => () => undefined,
+    living: { hold },
+  } as unknown as ContainerRuntime;
+  const backup: Restic['backup'] = async (_source, tags) => {
+    if (steps.push(...tags) > 1) {
+      onPass(startWriter);
+    }
+    return 'snapshot';
+  };
+  let keys = 0;
+  return saveFiles(
+    { clock, runtime, restic: { backup } as Restic, places: new MountPlaces({ clock }) },
+    {
+      data: [{ path: '/not/there', isVolume: true }],
+      parent: '',
+      omitted: { folders: [], files: [], keyIds: [] },
+      draftTags: ['draft'],
+      nextTags: () => [`part ${++keys}`],
+      maxPauseMs: 300_000,
+    },
+    { signal: new AbortController().signal, onProgress: () => undefined },
+  );
+}
+
+it('a second pass that fails beside a writer that has just started is repeated', async () => {
+  const steps: string[] = [];
+  await savedBeside(steps, (startWriter) => {
+    if (steps.at(-1) === 'part 1') {
+      startWriter();
+      throw new Error('a file has vanished');
+    }
+  });
+  expect(steps).toEqual(['draft', 'part 1', 'pause db0', 'part 2']);
+});
+
+it('a second pass that fails while nothing writes fails the backup', async () => {
+  const steps: string[] = [];
+  const saved = savedBeside(steps, () => {
+    throw new Error('a file cannot be read');
+  });
+  await expect(saved).rejects.toThrow('a file cannot be read');
+  expect(steps).toEqual(['draft', 'part 1']);
+});
+
+it('a second pass that fails beside a new writer each time never counts as saved', async () => {
+  const saved = savedBeside([], (startWriter) => {
+    startWriter();
+    throw new Error('a file has vanished');
+  });
+  await expect(saved).rejects.toThrow('started or stopped in each of 3 tries');
+});
+
 const HOUR_MS = 3_600_000;
 type Change = (folder: string, onMissedFiles: () => void) => void;
 

@@ -85,7 +85,7 @@ export function runningOf(runtime: Pick<ContainerRuntime, 'list'>): readonly Con
   return runtime.list().filter(({ phase }) => phase === 'running');
 }
 
-/** @returns false if a writer started, ended or resumed meanwhile. The work may then have seen files change. */
+/** @returns false if a writer started, ended or resumed meanwhile. The work may then have seen files change, or failed at one that vanished. */
 export async function withWritersPaused(
   runtime: Pick<ContainerRuntime, 'list' | 'get' | 'onExit' | 'living'>,
   data: readonly DataPath[],
@@ -112,10 +112,17 @@ export async function withWritersPaused(
     for (const { id } of await among(runningOf(runtime))) {
       held.set(id, await runtime.living.hold(id, limitMs));
     }
-    await work();
+    const [outcome] = await Promise.allSettled([work()]);
+    if (outcome.status === 'rejected' && signal.aborted) {
+      throw outcome.reason;
+    }
     const others = await among([...ended, ...runningOf(runtime).filter(({ id }) => !held.has(id))]);
     const unbroken = await Promise.all(Array.from(held.values(), (one) => one.isUnbroken()));
-    return others.length === 0 && !unbroken.includes(false);
+    const isStill = others.length === 0 && !unbroken.includes(false);
+    if (outcome.status === 'rejected' && isStill) {
+      throw outcome.reason;
+    }
+    return isStill;
   } finally {
     stopListening();
     await allEnded(Array.from(held.values(), (one) => one.release()));
