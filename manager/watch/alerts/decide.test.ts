@@ -168,6 +168,18 @@ it.each<[string, readonly Stretch[], readonly string[]]>([
     ],
   ],
   [
+    'a fault that has come back twice holds back the end of an alert that it shares',
+    [...repeated(2, [100, [WEB]], [400, []]), [100, [DOWN, failing('web', { group: H2 })]], [HOUR, []]],
+    [
+      '60 begin #1 service web has a fault',
+      '130 end #1 service web has a fault',
+      '560 begin #2 service web has a fault',
+      '900 end #2 service web has a fault',
+      '1060 begin #3 node h2 does not answer',
+      '2900 end #3 node h2 does not answer',
+    ],
+  ],
+  [
     'a fault that lasts is repeated daily',
     [[50 * HOUR, [WEB]]],
     [

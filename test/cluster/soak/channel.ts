@@ -16,9 +16,20 @@ export interface Told {
   readonly number: number;
   readonly title: string;
   readonly severity: string;
-  /** Its subject, and each domain that it names. A site that is down and one that answers with errors are one fault. */
+  /** Two alerts that share a topic may have the same fault. */
   readonly topics: readonly string[];
   readonly atMs: number;
+}
+
+/**
+ * The subject, each domain that is named, and each service with a finding, also in the alert of its stack or its node.
+ * A site that is down and one that answers with errors are one fault.
+ */
+function topicsOf({ Subject, Findings }: AlertJson, text: string): readonly string[] {
+  const services = Findings.filter(({ Check }) => Check === 'services')
+    .flatMap(({ Problem }) => Problem.match(/\b[a-z]+_[a-z]+\b/) ?? [])
+    .map((name) => `service ${name}`);
+  return [`${Subject.Kind} ${Subject.Name}`, ...services, ...(text.match(/[\w.-]+\.test\b/g) ?? [])];
 }
 
 export class Channel {
@@ -52,7 +63,7 @@ export class Channel {
     if (!this.seen.has(identity)) {
       this.seen.add(identity);
       const { Number: number, Title: title, Severity: severity } = Alert;
-      const topics = [JSON.stringify(Alert.Subject), ...(Text.match(/[\w.-]+\.test\b/g) ?? [])];
+      const topics = topicsOf(Alert, Text);
       this.told.push({ event: Event, number, title, severity, topics, atMs: Date.now() });
       transcript.note(`  (alert ${number}, ${Event}, ${severity}: ${title})`);
     }
