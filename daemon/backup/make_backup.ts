@@ -20,6 +20,7 @@ import { tellLeftOut } from './left_out.ts';
 import { despiteStaleLocks } from './locks.ts';
 import { isSuspect, readBack, repairIndex } from './read_back.ts';
 import { contentsOf, openKnown } from './repository.ts';
+import { despiteRestart, RESTART_PAUSES_MS } from './restarts.ts';
 import { byNode, NODES_AT_ONCE, orderFrom, type Run, workOf } from './run.ts';
 import { followedBy, otherSeriesOf } from './series.ts';
 
@@ -250,8 +251,9 @@ async function saveParts(run: Run, earlier: Earlier): Promise<readonly Outcome[]
       return jobs.map((job) => done.get(jobId(job)) ?? { job, key: '', error: 'it came during the backup' });
     }
     await eachOf(byNode(open), NODES_AT_ONCE, run.signal, async (ofNode) => {
+      const pausesMs = RESTART_PAUSES_MS.values();
       for (const job of ofNode) {
-        const outcome = await savePart(run, job, earlier).then(
+        const outcome = await savePart(run, job, earlier, pausesMs).then(
           (key) => ({ job, key, error: '' }),
           (error: unknown) => ({ job, key: '', error: readableMessage(error) }),
         );
@@ -284,7 +286,12 @@ async function planAfterMoves(run: Run, limitAt: number): Promise<readonly Backu
 }
 
 /** @returns the part's key */
-async function savePart(run: Run, job: BackupJob, { parts, keyIds, saved }: Earlier): Promise<string> {
+async function savePart(
+  run: Run,
+  job: BackupJob,
+  { parts, keyIds, saved }: Earlier,
+  pausesMs: Iterator<number, undefined>,
+): Promise<string> {
   const { kind, names, nodeId, data, dump, obstacle } = job;
   const { series } = run.backups;
   const { target, maxPauseMs } = run.backups.settings;
@@ -312,12 +319,16 @@ async function savePart(run: Run, job: BackupJob, { parts, keyIds, saved }: Earl
     target,
     maxPauseMs,
   };
+  const title = titleOf(job);
   const { key, pausedMs } = await withTimeLimit(
     { clock: run.clock, limitMs: PART_MS, signal: run.signal },
-    (signal) => orderFrom({ ...run, signal }, nodeId, 'save', titleOf(job), order),
+    (signal) => {
+      const limited = { ...run, signal };
+      return despiteRestart(limited, title, pausesMs, () => orderFrom(limited, nodeId, 'save', title, order));
+    },
   );
   const seconds = pausedMs / 1_000;
-  const note = `Saved ${titleOf(job)}${seconds > 0 ? ` (paused for ${seconds.toFixed(1)} s)` : ''}`;
+  const note = `Saved ${title}${seconds > 0 ? ` (paused for ${seconds.toFixed(1)} s)` : ''}`;
   await run.write({ kind: 'saved', job: jobId(job), key }, [note]);
   return key;
 }

@@ -82,6 +82,22 @@ describe.runIf(HAS_TOOLS && process.env['SKEIN_LONG_TESTS'] === '1')('a change o
     expect((await lastOperation(cluster, other)).Attempts).toBeGreaterThan(1);
   });
 
+  test.for([{ hard: false }, { hard: true }])(
+    'is not needed to outlast a restart of the skeind that saves: %j',
+    async (how) => {
+      const { other } = await roles();
+      const gate = closeGate('h4', 'files');
+      const backup = attempt(other, 'backup now');
+      await gate.reached();
+      const paused = count();
+      await lab.stop('h4', how);
+      await expect.poll(count, WAIT).toBeGreaterThan(paused);
+      gate.open();
+      await lab.start('h4');
+      expect(await backup).toMatch(/^0 .*Saved volume data on h4.*is complete/s);
+    },
+  );
+
   test('is not needed to end a backup: a cancellation resumes the writer, and is no failure', async () => {
     const { other } = await roles();
     const gate = closeGate('h4', 'files');

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { Readable } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { json, text } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { readSettings } from '../../daemon/api/backups/json.ts';
@@ -21,6 +21,7 @@ import { checkBackups } from '../../shared/doctor/backup_checks.ts';
 import { changeBackups, noteRestore } from '../../manager/data/backups/records.ts';
 import { BackupMaker, type BackupMakerDependencies } from '../../manager/data/backups/service.ts';
 import { backupStatus } from '../../manager/data/backup_status/backups.ts';
+import { nodeUnreachable } from '../../manager/dispatcher/errors.ts';
 import { putOperation, removeOperation } from '../../manager/operations/records.ts';
 import { beginMove } from '../../manager/data/move_plan/move_steps.ts';
 import { copiesOf } from '../../manager/data/homes/records.ts';
@@ -51,6 +52,8 @@ let leaderId: number;
 let repositoryId: string;
 let serial = 0;
 const during = {
+  open: vi.fn(),
+  cut: vi.fn(),
   order: vi.fn(),
   state: vi.fn(),
   forget: vi.fn(),
@@ -129,7 +132,7 @@ function runOn(raftId: number): Run {
     }),
     status: () => ({ clusterId: 'cluster' }),
     managerState: async () => ({ leader: raftId === leaderId, leaderNodeId: `m${leaderId}` }),
-    openChannel: () => connect((nodes.address() as AddressInfo).port, '127.0.0.1'),
+    openChannel: () => during.open() ?? connect((nodes.address() as AddressInfo).port, '127.0.0.1'),
   };
   return {
     ...CONTEXT,
@@ -172,6 +175,10 @@ beforeEach(async () => {
   }
   nodes = createServer(async (request, answer) => {
     const order = await json(request);
+    if (during.cut(request.url)) {
+      answer.write('{"Progress":"half"}\n', () => answer.destroy());
+      return;
+    }
     const error = during.order(request.url, order);
     if (error !== undefined) {
       answer.end(JSON.stringify({ error }));
@@ -311,6 +318,40 @@ it('a backup waits for a move, and then saves the volume', async () => {
   await loops.store.update((tx) => removeOperation(tx, 'move'));
   await loops.clock.advance(1_000);
   expect(await backup).toMatchObject({ isComplete: true, parts: { length: 2 } });
+});
+
+const unreachable = () => new PassThrough().destroy(nodeUnreachable('n1', 'n1'));
+
+/** The time passes while the backup waits for a node. */
+function passPauses(): number[] {
+  const pausesMs: number[] = [];
+  vi.spyOn(loops.clock, 'sleep').mockImplementation(async (delayMs) => void pausesMs.push(delayMs));
+  return pausesMs;
+}
+
+it('a backup outlasts a skeind that stops during a part, and is then away', async () => {
+  passPauses();
+  during.cut.mockReturnValueOnce(true);
+  during.open.mockReturnValueOnce(undefined).mockImplementationOnce(unreachable);
+  expect(await backUp()).toMatchObject({ isComplete: true, parts: { length: 2 } });
+  expect(during.tell.mock.calls.flat().filter(({ Progress }) => /waiting/.test(Progress))).toEqual([
+    { Progress: expect.stringMatching(/^volume a on n1: waiting, because the connection to the node broke/) },
+    { Progress: expect.stringMatching(/^volume a on n1: waiting, because node n1 is not connected/) },
+  ]);
+});
+
+it('a node that stays away costs a backup one minute, however many parts it has', async () => {
+  const pausesMs = passPauses();
+  during.open.mockImplementation(unreachable);
+  await expect(backUp()).rejects.toThrow(/a on n1: node n1 is not connected.*\n.*b on n1: node n1 is not/);
+  expect(pausesMs.reduce((sum, one) => sum + one)).toBe(60_000);
+});
+
+it('a part that has failed on its node is not repeated', async () => {
+  const pausesMs = passPauses();
+  during.order.mockReturnValueOnce('the dump has failed');
+  await expect(backUp()).rejects.toThrow('the dump has failed');
+  expect(pausesMs).toEqual([]);
 });
 
 it('a failure names the release of data that no service uses, and that ends it', async () => {

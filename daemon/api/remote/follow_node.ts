@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { WorkLine } from '../../../shared/api/backups.ts';
 import { ERROR_CODE_HEADER } from '../../../shared/api/error_code.ts';
-import { SkeinError } from '../../../shared/errors.ts';
+import { type ErrorOptions, SkeinError } from '../../../shared/errors.ts';
 import { Fields } from '../../../shared/json_fields.ts';
 
 /** Characters. The longest line lists all backups. */
@@ -16,7 +16,10 @@ export interface Followed {
   readonly onReady?: () => Promise<unknown>;
 }
 
-/** Ends the channel. The caller checks the result. @throws SkeinError `node-work-failed` with the node's own words */
+/**
+ * Ends the channel. The caller checks the result.
+ * @throws SkeinError `node-work-failed` with the node's own words. An error is `retryable` only if the node was lost
+ */
 export async function followNode(
   channel: Duplex,
   path: string,
@@ -51,12 +54,12 @@ export async function followNode(
         tell(line.has('Note') ? { Note: line.string('Note') } : { Progress: line.string('Progress') });
       }
     }
-    throw failed('the node ended its answer before the work');
+    throw failed('the node ended its answer before the work', { retryable: true });
   } catch (error) {
     signal.throwIfAborted();
     throw error instanceof SkeinError
       ? error
-      : failed('the connection to the node broke before the work had ended');
+      : failed('the connection to the node broke before the work had ended', { retryable: true });
   } finally {
     channel.destroy();
   }
@@ -78,6 +81,6 @@ async function* linesOf(answer: IncomingMessage): AsyncGenerator<Fields> {
   }
 }
 
-function failed(message: string): SkeinError {
-  return new SkeinError('conflict', 'node-work-failed', message);
+function failed(message: string, options?: ErrorOptions): SkeinError {
+  return new SkeinError('conflict', 'node-work-failed', message, options);
 }
