@@ -233,7 +233,10 @@ build_product() { # FILE PACKAGE
   cd "$tree"
   cp -a --parents bin dist package.json deploy/systemd deploy/lab-vm/systemd "$work/"
   if [ "${SKEIN_LAB_VM_SOURCES:-}" = 1 ]; then
-    cp -a node_modules shared manager worker daemon cli test ./*.ts ./*.json "$work/"
+    # Tests that run meanwhile make and delete files in the hidden caches.
+    mkdir "$work/node_modules"
+    cp -a node_modules/* node_modules/.bin "$work/node_modules/"
+    cp -a shared manager worker daemon cli test ./*.ts ./*.json "$work/"
   else
     node -e '
       const { packages } = JSON.parse(require("fs").readFileSync("package-lock.json", "utf8"));
