@@ -320,7 +320,8 @@ test('no request fails through updates, scaling, a drain, a renewal and restarts
   } finally {
     report = await load.end();
   }
-  expect(report.failures).toEqual([]);
+  // As the message, because the run's summary shows only that.
+  expect(report.failures, report.failures.join(', ')).toEqual([]);
   expect(report.answered).toBeGreaterThanOrEqual(REQUESTS);
   process.stdout.write(`${report.answered} requests were answered, and none failed\n`);
 });

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { projectRoot } from './lab.ts';
+import { weighSession } from './weights.ts';
 
 /** Chromium looks up no name, so it reaches nothing but the page. */
 const FLAGS = [
@@ -13,9 +14,12 @@ const FLAGS = [
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
 ];
 
-function launchChromium(args: readonly string[] = FLAGS): Promise<Browser> {
+async function launchChromium(args: readonly string[] = FLAGS): Promise<Browser> {
   const executablePath = execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
-  return chromium.launch({ executablePath, args: [...args] });
+  const browser = await chromium.launch({ executablePath, args: [...args] });
+  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+  await Promise.all(processInfo.map(({ id }) => weighSession(id)));
+  return browser;
 }
 
 /** A Chromium for which all names under `.test` lead to this address, and no others to any. */

@@ -2,6 +2,7 @@
 import { createServer } from 'node:net';
 import { eventually } from './eventually.ts';
 import { LABS, type LabSettings } from './labs.ts';
+import { keepProxiesWeighed } from './weights.ts';
 
 /** The process of the previous file may still be ending. */
 const CLAIM_TIMEOUT_MS = 60_000;
@@ -25,4 +26,6 @@ async function claimAny(): Promise<LabSettings | undefined> {
   return undefined;
 }
 
-Object.assign(process.env, await eventually('a free lab', CLAIM_TIMEOUT_MS, claimAny));
+const claimed = await eventually('a free lab', CLAIM_TIMEOUT_MS, claimAny);
+Object.assign(process.env, claimed);
+keepProxiesWeighed(claimed.SKEIN_LAB);

@@ -81,4 +81,11 @@ export function beside(entering: readonly string[], stdio: StdioOptions): ChildP
 }
 
 /** In the place of ssh: runs on this machine what ssh would run on the other one. */
-export const LOCAL_SSH = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\nexec "$@"\n';
+export const LOCAL_SSH = `#!/bin/sh
+while [ "$1" != -- ]; do shift; done
+shift 2
+# In a session of its own, the command would starve (weights.ts).
+read -r _ _ _ _ _ session _ </proc/$$/stat
+[ "$session" != $$ ] || { echo -10 >/proc/self/autogroup; } 2>/dev/null
+exec "$@"
+`;
