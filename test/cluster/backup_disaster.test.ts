@@ -117,9 +117,12 @@ describe.runIf(HAS_TOOLS && program && hasPostgres)('a cluster comes back from i
     expect(count()).toBe(paused);
     await lab.stop('h3', { hard: true });
     await expect.poll(count).toBeGreaterThan(paused);
+    second.open();
     await lab.start('h3');
-    expect(await backup).toMatch(/^1 .*incomplete.*ended with code 3: broken/s);
-    expect(await byHand('h1', 'restic snapshots --json')).not.toMatch(/skein-dump|skein-files/);
+    expect(await backup).toMatch(/^1 .*Saved .*volume counted.*incomplete.*ended with code 3: broken/s);
+    // Only the repeated pass has left a snapshot.
+    const snapshots = await byHand('h1', 'restic snapshots --json');
+    expect(snapshots.match(/skein-dump|skein-files/g)).toEqual(['skein-files']);
     expect(await attempt('h1', 'doctor')).toContain('The last backup has failed');
     await skein('h1', 'service update -d shop_db --label-rm skein.backup.dump');
     await eventually('the leader reaches h3 again', WAIT_MS, () =>
